@@ -31,6 +31,13 @@ for (const link of ['paxos/7.1/600', 'multi-paxos/7.1/600', 'raft/7.1/600', 'mul
   const circles = [...document.querySelectorAll('.node')].map(node => node.getBoundingClientRect());
   const depth = Math.max(...circles.flatMap((a, i) => circles.slice(0, i).map(b => a.width - Math.hypot(a.x - b.x, a.y - b.y))));
   if (depth > 1) faults.add(`${link}: nodes overlap by ${Math.round(depth)} px`);
+  const isOn = (area, {x, y, width}) => {
+    const distance = (centre, from, to) => Math.max(from - centre, 0, centre - to);
+    return Math.hypot(distance(x + width / 2, area.left, area.right), distance(y + width / 2, area.top, area.bottom)) < width / 2 - 1;
+  };
+  const clients = [...document.querySelectorAll('.client')].map(client => client.getBoundingClientRect());
+  if (clients.some(client => circles.some(circle => isOn(client, circle)))) faults.add(`${link}: a node covers the client`);
+  if (document.documentElement.scrollWidth > innerWidth) faults.add(`${link}: too wide`);
 }
 setMode('lecture');
 $('leave')?.click();

@@ -85,7 +85,15 @@ class PageIT {
     String script = Files.readString(Path.of("src/test/resources/check-layout.js"));
     String address = pageWith("body.style.letterSpacing = '" + spacing + "';" + script);
     List<String> sizes =
-        List.of("320x568", "360x560", "375x553", "667x375", "844x390", "1280x550", "1366x650");
+        List.of(
+            "320x568",
+            "360x560",
+            "375x553",
+            "390x664",
+            "667x375",
+            "844x390",
+            "1280x550",
+            "1366x650");
     StringBuilder frames =
         new StringBuilder(
             """

@@ -116,32 +116,48 @@ class Picture {
     }
   }
 
-  /** Places the nodes on an ellipse that fills the picture, with room for the client and the lowest role. */
+  /** Sizes and places the nodes and the client. The reader's font decides how much room the client takes. */
   layOut() {
     const {clientWidth: width, clientHeight: height} = this.root;
-    const {nodes, client} = this.frame;
+    const count = this.frame.nodes.length;
+    this.setRadius(Math.max(30, Math.min(Math.min(width, height * 1.1) * (count > 5 ? .09 : count > 3 ? .112 : .14), 110)));
+    // The nodes move down until they have left the client's corner.
+    for (let strip = 0; strip <= this.client.offsetHeight + 8; strip += 4) {
+      this.arrangeBelow(strip);
+      if (!this.frame.client || !Object.values(this.place).some(centre => this.coversClient(centre))) break;
+    }
+    // Nodes shrink instead of overlapping, as long as a finger can still hit them.
+    const centres = Object.values(this.place);
+    const distances = centres.flatMap((a, i) => centres.slice(0, i).map(b => Math.hypot(a.x - b.x, a.y - b.y)));
+    this.setRadius(Math.max(22, Math.min(this.radius, Math.min(...distances) / 2)));
+    this.client.style.transform = `translate(${this.clientPlace.x}px, ${this.clientPlace.y}px)`;
+  }
+
+  /** Places the nodes on an ellipse, with room for the lowest role, and the client at the top left. */
+  arrangeBelow(strip) {
+    const {clientWidth: width, clientHeight: height} = this.root;
+    const {nodes} = this.frame;
     const count = nodes.length;
-    const r = Math.max(30, Math.min(Math.min(width, height * 1.1) * (count > 5 ? .09 : count > 3 ? .112 : .14), 110));
-    this.setRadius(r);
+    const r = this.radius;
     const label = this.isStory() ? r * .35 : Math.max(24, r * .5);
-    // Where the client does not fit beside the top node, it gets a strip above the ellipse.
-    const strip = client && width / 2 - r - 16 < this.client.offsetWidth ? this.client.offsetHeight + 8 : 0;
     const depth = count % 2 ? 1 + Math.cos(Math.PI / count) : 2;
     const free = Math.max(0, height - strip - 2 * r - label - 4);
-    const wide = Math.min(width / 2 - r - 4, free / depth * 2.2);
+    const wide = Math.min(width / 2 - r - 4, Math.max(free / depth * 2.2, 5 * r));
     const high = Math.min(wide * 1.2, free / depth);
     const top = strip + (free - high * depth) / 2 + r;
     this.place = Object.fromEntries(nodes.map(({id}, i) => {
       const angle = i / count * 2 * Math.PI;
       return [id, {x: width / 2 + wide * Math.sin(angle), y: top + high - high * Math.cos(angle)}];
     }));
-    // The reader's font decides how much room the client leaves. Nodes shrink to fit, but a finger must still hit them.
-    const centres = Object.values(this.place);
-    const distances = centres.flatMap((a, i) => centres.slice(0, i).map(b => Math.hypot(a.x - b.x, a.y - b.y)));
-    this.setRadius(Math.max(22, Math.min(r, Math.min(...distances) / 2)));
     const x = Math.max(0, Math.min(width / 2 - wide * 1.5 - r, width / 2 - r - 24 - this.client.offsetWidth));
     this.clientPlace = {x: strip ? 0 : x, y: strip ? 0 : Math.max(0, top - r)};
-    this.client.style.transform = `translate(${this.clientPlace.x}px, ${this.clientPlace.y}px)`;
+  }
+
+  coversClient({x, y}) {
+    const client = this.centre('client');
+    const dx = Math.max(0, Math.abs(x - client.x) - this.client.offsetWidth / 2);
+    const dy = Math.max(0, Math.abs(y - client.y) - this.client.offsetHeight / 2);
+    return Math.hypot(dx, dy) < this.radius + 4;
   }
 
   setRadius(r) {
