@@ -6,6 +6,7 @@ import io.balsa.raft.Staleness;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -23,6 +24,7 @@ class JobRunner {
   private final Coordination coordination;
   private final RaftGroup group;
   private final String process;
+  private boolean isFailing;
 
   JobRunner(
       Coordination coordination,
@@ -45,11 +47,26 @@ class JobRunner {
 
   @Scheduled(fixedDelay = 100)
   void runNextJob() throws Exception {
-    for (Map.Entry<String, Job> job : jobs().entrySet()) {
+    for (Map.Entry<String, Job> job : poll().entrySet()) {
       if (job.getValue().isDue()
           && coordination.lock(job.getKey()).tryRun(grant -> run(job.getKey(), grant))) {
         return;
       }
+    }
+  }
+
+  /** Logs only the first of successive failures, or they would bury the node's own message. */
+  private Map<String, Job> poll() {
+    try {
+      Map<String, Job> jobs = jobs();
+      isFailing = false;
+      return jobs;
+    } catch (CompletionException e) {
+      if (!isFailing) {
+        LOG.error("Cannot read the jobs. This replica runs none until it can.", e.getCause());
+      }
+      isFailing = true;
+      return Map.of();
     }
   }
 

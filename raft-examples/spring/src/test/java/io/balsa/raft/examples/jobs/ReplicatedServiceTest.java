@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.awaitility.Durations.TWO_MINUTES;
 
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.transport.netty.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -61,6 +66,22 @@ class ReplicatedServiceTest {
       assertThat(get(n1, "").getBody()).containsPattern("\"reason\":\"[^\"]");
       awaitReadiness(client, HttpStatus.SERVICE_UNAVAILABLE);
     }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void runnerReportsAStoppedNodeOnce(CapturedOutput log) throws Exception {
+    JobRunner runner;
+    try (ConfigurableApplicationContext n1 =
+        start(JobService.class, twoMembers().split(",")[0], "n1")) {
+      runner = new JobRunner(n1.getBean(Coordination.class), n1.getBean(RaftGroup.class), "n1");
+    }
+    int start = log.length();
+
+    runner.runNextJob();
+    runner.runNextJob();
+
+    assertThat(log.getAll().substring(start)).containsOnlyOnce("Cannot read the jobs");
   }
 
   private ConfigurableApplicationContext start(
