@@ -37,6 +37,12 @@ for (const link of ['paxos/7.1/600', 'multi-paxos/7.1/600', 'raft/7.1/600', 'mul
   };
   const clients = [...document.querySelectorAll('.client')].map(client => client.getBoundingClientRect());
   if (clients.some(client => circles.some(circle => isOn(client, circle)))) faults.add(`${link}: a node covers the client`);
+  if (innerWidth > 760) { // a narrower window has no room for all labels
+    const boxes = selector => [...document.querySelectorAll(selector)].map(e => e.getBoundingClientRect());
+    if (boxes('.role').some(role => boxes('.node b').some(name => overlap(role, name)))) faults.add(`${link}: a role covers a name`);
+  }
+  scrollTo(0, 0);
+  if (innerHeight >= 650 && box('#say').top + 24 > box('footer').top) faults.add(`${link}: the footer hides the sentence`);
   if (document.documentElement.scrollWidth > innerWidth) faults.add(`${link}: too wide`);
 }
 setMode('lecture');
