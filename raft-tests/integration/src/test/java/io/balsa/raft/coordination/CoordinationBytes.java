@@ -35,12 +35,26 @@ public final class CoordinationBytes {
   }
 
   public static byte[] write(String map, Change... changes) {
+    return CODEC.encode(update(map, changes));
+  }
+
+  public static byte[] ifHeld(String lock, long claim, String map, Change... changes) {
     return CODEC.encode(
-        new CoordinationCommand.Write(
-            map,
-            List.of(changes).stream()
-                .map(c -> new CoordinationCommand.Change(c.key, c.value, c.expected, c.lifetime))
-                .toList()));
+        new CoordinationCommand.IfHeld(
+            List.of(new CoordinationCommand.Held(lock, claim)), update(map, changes)));
+  }
+
+  private static CoordinationCommand.Write update(String map, Change... changes) {
+    return new CoordinationCommand.Write(
+        map,
+        List.of(changes).stream()
+            .map(c -> new CoordinationCommand.Change(c.key, c.value, c.expected, c.lifetime))
+            .toList());
+  }
+
+  /** Returns the number of types of commands. Their codes begin at 1. */
+  public static int types() {
+    return CoordinationCommand.class.getPermittedSubclasses().length;
   }
 
   public static byte[] add(String counter, long delta) {

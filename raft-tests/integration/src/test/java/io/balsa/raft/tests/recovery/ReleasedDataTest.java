@@ -9,9 +9,12 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.coordination.CoordinationBytes;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.FileStorage;
@@ -28,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,13 +49,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedDataTest {
   private static final String SUFFIX = ".zip";
   private static final String EXPECTED = "expected.txt";
-  private static final int SESSION_KINDS = 6;
-  private static final int COORDINATION_TYPES = 7;
-
-  /** The types of the first release. Its files lack later types. */
-  private static final List<EntryType> FIRST_ENTRY_TYPES =
-      List.copyOf(EnumSet.range(EntryType.COMMAND, EntryType.TIMER));
-
   private static final String MEMBER = "n1=localhost:7001";
 
   /** Small log files keep the recorded data small. */
@@ -110,13 +105,17 @@ class ReleasedDataTest {
   @ParameterizedTest
   @EnumSource
   void readsSampleAsItsReleaseDid(Sample sample) throws IOException {
+    List<String> recorded = new ArrayList<>();
     for (Path release : ReleaseFiles.withSuffix(sample.suffix())) {
       Path copy = directory.resolve(release.getFileName());
       ReleaseFiles.extract(release, copy);
       List<String> expected = Files.readAllLines(copy.resolve(EXPECTED));
-      assertHasContent(sample, expected, FIRST_ENTRY_TYPES);
       assertSameLines(expected, sample.describe(copy), release);
+      recorded.addAll(expected);
     }
+    assertThat(missing(sample, recorded))
+        .as("in no recorded file of %s: see docs/internals/releasing.md", sample)
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -125,7 +124,7 @@ class ReleasedDataTest {
     sample.write(directory, scratch.resolve("written"));
     ReleaseFiles.copy(directory, scratch.resolve("opened"));
     List<String> lines = sample.describe(scratch.resolve("opened"));
-    assertHasContent(sample, lines, List.of(EntryType.values()));
+    assertThat(missing(sample, lines)).as("missing in %s", sample).isEmpty();
     Files.write(directory.resolve(EXPECTED), lines);
     ReleaseFiles.recordIfAsked(directory, sample.suffix());
   }
@@ -136,25 +135,30 @@ class ReleasedDataTest {
         Stream.concat(Stream.of(SUFFIX), Stream.of(Sample.values()).map(Sample::suffix)).toList());
   }
 
-  /** Guards against a sample that has lost what it was written for. */
-  private static void assertHasContent(Sample sample, List<String> lines, List<EntryType> types) {
+  /** Returns the patterns for what this build can store, and the lines of a sample lack. */
+  private static List<String> missing(Sample sample, List<String> lines) {
     List<String> parts = new ArrayList<>(List.of("final catalog: \\{Containers=.*", "restore"));
     if (sample == Sample.RECOVERED) {
       parts.add(".* NO_OP at 0: recovered from the loss of a majority");
     }
+    if (sample == Sample.ENTRIES) {
+      parts.add(".* CHECKPOINT at \\d+: \\p{XDigit}{64}"); // with contents
+    }
     if (sample != Sample.BACKUP) {
-      types.forEach(type -> parts.add("\\d+@\\d+ " + type + " at .*"));
-      for (int kind = 1; kind <= SESSION_KINDS; kind++) {
-        parts.add(".* SESSION at \\d+: 0" + kind + ".*");
+      parts.add("  time .*, log format " + LogFormat.LATEST); // in a snapshot
+      Stream.of(EntryType.values()).forEach(type -> parts.add("\\d+@\\d+ " + type + " at .*"));
+      for (byte kind = 1; SessionEntry.isKnown(new byte[] {kind}); kind++) {
+        parts.add(".* SESSION at \\d+: %02x.*".formatted(kind));
       }
-      for (int type = 1; type <= COORDINATION_TYPES; type++) {
-        parts.add("apply b2c49e1107d5a36f0" + type + ".*");
+      for (int type = 1; type <= CoordinationBytes.types(); type++) {
+        parts.add("apply b2c49e1107d5a36f%02x.*".formatted(type));
       }
     }
-    assertThat(parts)
-        .filteredOn(part -> lines.stream().noneMatch(Pattern.compile(part).asMatchPredicate()))
-        .as("missing in %s", sample)
-        .isEmpty();
+    if (sample == Sample.ENTRIES || sample == Sample.LOG_STORAGE) {
+      parts.add("  -> version .*, log format " + LogFormat.LATEST); // the activation
+    }
+    parts.removeIf(part -> lines.stream().anyMatch(Pattern.compile(part).asMatchPredicate()));
+    return parts;
   }
 
   /** Reports only the first difference, because a sample has thousands of lines. */

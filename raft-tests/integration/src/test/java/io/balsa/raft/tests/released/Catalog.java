@@ -113,7 +113,12 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.Value>
 
   static final RequestCodec<Command, Value> CODEC = JsonCodec.of(Command.class, Value.class);
 
+  private final boolean hasDigest;
   private SortedMap<String, Value> values = new TreeMap<>();
+
+  Catalog(boolean hasDigest) {
+    this.hasDigest = hasDigest;
+  }
 
   /** Returns a value of each type. */
   static List<Value> samples() {
@@ -177,7 +182,9 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.Value>
 
   @Override
   public long digest() {
-    return values.keySet().stream().mapToLong(key -> new EntryHash().add(key).toLong()).sum();
+    return hasDigest
+        ? values.keySet().stream().mapToLong(key -> new EntryHash().add(key).toLong()).sum()
+        : NO_DIGEST;
   }
 
   @Override

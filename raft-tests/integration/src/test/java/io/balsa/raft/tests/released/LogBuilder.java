@@ -2,7 +2,7 @@ package io.balsa.raft.tests.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
@@ -15,7 +15,9 @@ import io.balsa.raft.internal.protocol.Packet.Checkpoint;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
+import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -73,14 +75,28 @@ final class LogBuilder {
         EntryType.SESSION, time + STEP_MILLIS, SessionEntry.of(request, LARGE_COMMAND_BYTES));
   }
 
-  /** Appends a command and its skip, as a node leaves them that has halted at the command. */
-  void skipped(byte[] command) throws IOException {
-    long index = last.index() + 1;
+  /**
+   * Appends commands and the skip of the first one, as a node leaves them that has halted there.
+   * The others are postponed.
+   */
+  void skipped(SessionRequest inSession, byte[] withoutSession, boolean isSessionFirst)
+      throws IOException {
+    LogPosition first = new LogPosition(term, last.index() + 1);
     RuntimeException bug = new IllegalStateException("a bug");
-    ReplicatedStates.announce(state, new Skip(index, index + 1, bug.toString()));
-    command(command);
+    ReplicatedStates.announce(state, new Skip(first.index(), first.index() + 2, bug.toString()));
+    if (isSessionFirst) {
+      session(inSession);
+      command(withoutSession);
+    } else {
+      command(withoutSession);
+      session(inSession);
+    }
     store.markHalt(true);
-    append(EntryType.SKIP, time, Skip.data(new Halt(last.position(), bug, "")));
+    append(EntryType.SKIP, time, Skip.data(new Halt(first, bug, "")));
+  }
+
+  void activateFormat() throws IOException {
+    append(EntryType.VERSION, time + STEP_MILLIS, ReplicatedStateMachine.format(LogFormat.LATEST));
   }
 
   void version(int version, boolean isHeld) throws IOException {
@@ -89,9 +105,9 @@ final class LogBuilder {
 
   void checkpoint() throws IOException {
     Checkpoint own = state.latestCheckpoint();
+    long contents = state.format() == LogFormat.FIRST ? Checkpoint.UNKNOWN : own.contents();
     byte[] data =
-        ReplicatedStateMachine.checkpoint(
-            own.index(), own.digest(), own.rejections(), Checkpoint.UNKNOWN);
+        ReplicatedStateMachine.checkpoint(own.index(), own.digest(), own.rejections(), contents);
     append(EntryType.CHECKPOINT, time + STEP_MILLIS, data);
   }
 
@@ -120,8 +136,8 @@ final class LogBuilder {
     store.append(List.of(last), Math.max(0, last.index() - LAG));
     try {
       state.apply(last);
-    } catch (CommandRejectedException expected) {
-      // A rejected command counts as applied.
+    } catch (NotExecutedException expected) {
+      // A rejected or postponed command counts as applied.
     }
     return last.index();
   }

@@ -2,6 +2,7 @@ package io.balsa.raft.tests.released;
 
 import static io.balsa.raft.tests.released.SampleGroups.COMBINED;
 import static io.balsa.raft.tests.released.SampleGroups.COORDINATION;
+import static io.balsa.raft.tests.released.SampleGroups.NO_DIGEST;
 import static io.balsa.raft.tests.released.SampleGroups.UNUSED_APPLICATION;
 import static io.balsa.raft.tests.released.SampleGroups.WHOLE_LOG;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -45,7 +46,8 @@ public enum Sample {
     @Override
     void writeData(Path data, Path scratch) throws IOException {
       try (SharedStorage host = TestStorage.openHost(data, SEGMENT_BYTES)) {
-        writeGroups(host, ADDRESS, COORDINATION, COMBINED, WHOLE_LOG, UNUSED_APPLICATION);
+        writeGroups(
+            host, ADDRESS, COORDINATION, COMBINED, WHOLE_LOG, UNUSED_APPLICATION, NO_DIGEST);
       }
     }
 

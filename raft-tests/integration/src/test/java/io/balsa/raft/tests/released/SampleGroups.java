@@ -19,14 +19,19 @@ final class SampleGroups {
   /** Its application has executed no command. */
   static final String UNUSED_APPLICATION = "unused-application";
 
+  /** Its application has no digest, so its checkpoints have the contents of the results. */
+  static final String NO_DIGEST = "no-digest";
+
   private SampleGroups() {}
 
   static StateMachine stateMachine(String group) {
     CoordinationState coordination = new CoordinationState();
-    return group.equals(COORDINATION) ? coordination : coordination.combinedWith(new Catalog());
+    return group.equals(COORDINATION)
+        ? coordination
+        : coordination.combinedWith(new Catalog(!group.equals(NO_DIGEST)));
   }
 
   static boolean usesApplication(String group) {
-    return group.equals(COMBINED) || group.equals(WHOLE_LOG);
+    return group.equals(COMBINED) || group.equals(WHOLE_LOG) || group.equals(NO_DIGEST);
   }
 }

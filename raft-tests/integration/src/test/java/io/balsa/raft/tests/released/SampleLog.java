@@ -5,6 +5,7 @@ import static io.balsa.raft.coordination.CoordinationBytes.ANY;
 import static io.balsa.raft.coordination.CoordinationBytes.UNLIMITED;
 import static io.balsa.raft.coordination.CoordinationBytes.acquire;
 import static io.balsa.raft.coordination.CoordinationBytes.add;
+import static io.balsa.raft.coordination.CoordinationBytes.ifHeld;
 import static io.balsa.raft.coordination.CoordinationBytes.release;
 import static io.balsa.raft.coordination.CoordinationBytes.revoke;
 import static io.balsa.raft.coordination.CoordinationBytes.withdraw;
@@ -29,11 +30,11 @@ import java.util.UUID;
 /**
  * A log with every type of entry, session request and coordination command.
  *
- * <p>The log runs the same round twice, with a snapshot in the middle of the second round. The
- * first half of a round leaves work pending: stored responses, an incomplete command, claims and
- * timers. The second half completes that work, so its results show what the snapshot has lost.
- * Sessions and timers that outlast the log have a day of log time left, so none ends while a node
- * opens the log.
+ * <p>The log runs the same round twice: in the first log format, and then in the latest one, with
+ * what that adds and with a snapshot in the middle. The first half of a round leaves work pending:
+ * stored responses, an incomplete command, claims and timers. The second half completes that work,
+ * so its results show what the snapshot has lost. Sessions and timers that outlast the log have a
+ * day of log time left, so none ends while a node opens the log.
  */
 final class SampleLog {
   private static final long DAY = Duration.ofDays(1).toMillis();
@@ -42,6 +43,8 @@ final class SampleLog {
   private static final String MAP = "settings";
   private static final String COUNTER = "visits";
   private static final List<String> KEYS = List.of("plain", "größe", "brief", "day", "ephemeral");
+
+  private static final String LONG_TIMER_NAME = "z".repeat(1_001);
 
   private final LogBuilder log;
   private final String group;
@@ -92,6 +95,7 @@ final class SampleLog {
     log.elect("n2");
     log.configuration(n1, "learner n2=n2:1", "next-" + n1, "next-voter n2=n2:1");
     log.configuration(n1, "voter n2=n2:1", "outgoing n1=" + address);
+    log.activateFormat();
     log.version(SampleGroups.VERSION, true);
     sample.runRound(!group.equals(SampleGroups.WHOLE_LOG));
     log.elect("n3");
@@ -173,6 +177,11 @@ final class SampleLog {
     application(new Catalog.Put("timed", new Catalog.Nothing()));
     application(new Catalog.RemoveAt("timed", Duration.ofMillis(start + 10_000)));
     application(new Catalog.RemoveAt("Price", Duration.ofMillis(start + 10_000)));
+    if (hasLatestFormat()) {
+      application(new Catalog.Put(LONG_TIMER_NAME, new Catalog.Nothing()));
+      application(new Catalog.RemoveAt(LONG_TIMER_NAME, Duration.ofMillis(start + 10_000)));
+      log.skipped(new Propose(b.key, ++b.sequence, 1, add(COUNTER, 1000)), add(COUNTER, 99), true);
+    }
     log.checkpoint();
     log.command(revoke("lock/revoked" + round, revoked + 1));
     if (takesSnapshot) {
@@ -180,6 +189,7 @@ final class SampleLog {
     }
 
     // The second half.
+    long undone = b.sequence;
     log.checkpoint();
     for (long sequence = 1; sequence <= 3; sequence++) { // acknowledged, executed, rejected
       log.session(new Propose(a.key, sequence, 1, add(COUNTER, 1000)));
@@ -208,7 +218,16 @@ final class SampleLog {
     long next = a.propose(write(map, new Change("plain", "6", version, UNLIMITED)));
     log.command(write(map, new Change("plain", null, next, UNLIMITED)));
     application(new Catalog.Keep("Price"));
-    log.skipped(add(COUNTER, 1000));
+    if (hasLatestFormat()) {
+      application(new Catalog.Keep(LONG_TIMER_NAME));
+      log.session(new Propose(b.key, undone, 1, add(COUNTER, 1000)));
+      log.skipped(
+          new Propose(a.key, a.sequence + 1, 1, add(COUNTER, 99)), add(COUNTER, 1000), false);
+      long holder = a.claim("lock/guard", 1, false);
+      a.propose(
+          ifHeld("lock/guard" + round, holder, map, new Change("plain", "7", ANY, UNLIMITED)));
+      a.propose(ifHeld("lock/queue" + round, held, map, new Change("plain", "8", ANY, UNLIMITED)));
+    }
 
     log.session(new CloseSession(closed.key));
     log.session(new EndSessions(ended.owner));
@@ -219,6 +238,10 @@ final class SampleLog {
     expired.propose(add(COUNTER, 1000));
     log.checkpoint();
     log.checkpoint();
+  }
+
+  private boolean hasLatestFormat() {
+    return round > 1;
   }
 
   private void putValues() throws IOException {

@@ -12,6 +12,7 @@ import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -34,6 +35,9 @@ final class StoreReader {
     out.add("start %s, commit %d, last %d", of(log.start()), log.commitIndex(), log.lastIndex());
     out.add("terms %s", log.termStarts().stream().map(StoreReader::of).toList());
     out.add("configurations %s", log.configurations().stream().map(Entry::index).toList());
+    if (store.hasHaltMark()) {
+      out.add("halt mark");
+    }
 
     ReplicatedStateMachine state =
         ReplicatedStates.create(SampleGroups.stateMachine(group), SampleGroups.VERSION);
@@ -56,6 +60,9 @@ final class StoreReader {
       out.add("%s %s at %d: %s", of(entry.position()), entry.type(), entry.time(), data(entry));
       if (snapshot == null || index > snapshot.index()) {
         out.add("  -> %s", apply(state, entry));
+        if (entry.type() == EntryType.CHECKPOINT && group.equals(SampleGroups.NO_DIGEST)) {
+          out.add("  contents %d", state.latestCheckpoint().contents());
+        }
       }
     }
   }
@@ -80,7 +87,8 @@ final class StoreReader {
   }
 
   private static String version(ReplicatedStateMachine state) {
-    return "version " + state.version() + (state.isVersionHeld() ? " held" : "");
+    String format = state.format() == LogFormat.FIRST ? "" : ", log format " + state.format();
+    return "version " + state.version() + (state.isVersionHeld() ? " held" : "") + format;
   }
 
   private static String of(ClientResponse response) {

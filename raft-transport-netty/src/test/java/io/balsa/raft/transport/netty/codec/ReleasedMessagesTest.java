@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,28 @@ class ReleasedMessagesTest {
         }
       }
     }
+  }
+
+  @Test
+  void eachFieldAndConstantIsRecorded() throws IOException {
+    Set<String> unrecorded = new TreeSet<>(lines(WireNumbers.all()));
+    MessageSamples.all()
+        .forEach(message -> unrecorded.addAll(fieldsWithValues(lines(MessageFields.of(message)))));
+    for (Path release : releases()) {
+      List<String> lines = Files.readAllLines(release);
+      lines.replaceAll(ReleasedMessagesTest::withPresentNames);
+      lines.forEach(unrecorded::remove);
+      fieldsWithValues(lines).forEach(unrecorded::remove);
+    }
+    assertThat(unrecorded).as("in no recorded file: see docs/internals/releasing.md").isEmpty();
+  }
+
+  /** Leaves out the fields with a default value, which take no bytes in a message. */
+  private static List<String> fieldsWithValues(List<String> lines) {
+    return lines.stream()
+        .filter(line -> !line.matches("[^=]*(=(|0|false|null|PT0S))?"))
+        .map(line -> line.substring(0, line.indexOf('=')).replaceAll("\\[\\d+]", ""))
+        .toList();
   }
 
   private static List<String> missing(List<String> stored, Map<String, Object> present) {
