@@ -4,8 +4,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The command has met a bug: {@link StateMachine#apply} threw a {@link RuntimeException} on every
- * member. The cluster has undone the command, so it has no effect, and all others continue. Until
- * the bug is fixed, a retry is likely to fail again, and each one pauses the cluster.
+ * member. The cluster has undone the command, so it has no effect, and all others continue.
+ *
+ * <p>Each undo pauses the cluster. So a command with the same bytes fails with this exception, too,
+ * without being tried: for 5 s at first, longer after each further undo, and while a member is
+ * down.
  *
  * <p>The message contains the text of that exception, so do not show it to the users of a service.
  * The log of each node has the stack trace.

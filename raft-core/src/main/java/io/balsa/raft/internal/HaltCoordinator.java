@@ -1,26 +1,19 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Halt;
 import io.balsa.raft.internal.apply.Skip;
-import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.apply.UndoneCommands;
 import io.balsa.raft.internal.log.LogWriter;
-import io.balsa.raft.internal.protocol.ClientRequest.Propose;
-import io.balsa.raft.internal.request.Proposal;
-import io.balsa.raft.internal.request.RollbackBudget;
-import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The event loop's part in undoing a command that has thrown: the mark on the disk, and the limit
- * for rollbacks. Confined to the event loop.
+ * The event loop's part in undoing a command that has thrown: the mark on the disk, and the time
+ * for which retries are refused. Confined to the event loop.
  *
  * <p>A node reports a halt only when its mark is durable, so that a later process does not execute
  * the command before it knows the decision. The mark ends when the node no longer halts, and its
@@ -28,13 +21,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class HaltCoordinator {
-  private static final String REFUSAL =
-      "recent commands have thrown an exception, and undoing each of them pauses the cluster. So"
-          + " their sessions and new ones must wait briefly";
-
   private final NodeContext context;
   private final Applier applier;
-  private final RollbackBudget budget = new RollbackBudget();
 
   /** Whether the mark exists, or will when {@link #isWriting} has ended. */
   private boolean isMarked;
@@ -110,34 +98,20 @@ final class HaltCoordinator {
     return halt != null && isMarked && !isWriting ? halt.command().index() : 0;
   }
 
-  void onUndone(LoopEvent.Undone event) {
-    budget.onRollback(event.index(), event.session(), event.nanos(), now());
-  }
-
-  /** Fails and removes the commands whose sessions must wait after a rollback. */
-  void refuseSuspects(List<Proposal> waiting) {
-    if (budget.hasDebt(now())) {
-      waiting.removeIf(this::refuse);
+  /** Counts the time in which a retry could be undone. */
+  void expireRefusals(Driver driver, long ticks) {
+    UndoneCommands undone = applier.undone();
+    if (undone.isEmpty()) {
+      return;
+    } else if (!(driver instanceof RunningDriver running) || isMemberDown(running.raft)) {
+      undone.onMemberDown();
+    } else if (!applier.rollbacks.isPaused()) {
+      undone.elapse(ticks * context.settings().tickNanos());
     }
   }
 
-  private boolean refuse(Proposal proposal) {
-    boolean isRefused = proposal.isCommand() && budget.refuses(sessionOf(proposal), now());
-    if (isRefused) {
-      context.measurements().refused(REFUSAL);
-      proposal.failed(NotExecutedException.overload(REFUSAL));
-    }
-    return isRefused;
-  }
-
-  private static long sessionOf(Proposal proposal) {
-    return proposal.type == EntryType.SESSION
-            && SessionEntry.request(proposal.command) instanceof Propose request
-        ? request.session().id()
-        : 0;
-  }
-
-  private long now() {
-    return context.settings().environment().nanoTime();
+  private boolean isMemberDown(Raft raft) {
+    return !context.link().unreachablePeers().isEmpty()
+        || raft.followers().stream().anyMatch(f -> f.silentTicks() >= raft.electionTicks());
   }
 }

@@ -28,6 +28,12 @@ public final class Checkpoints {
 
   private static final long VERSION_BITS = 0xFFFF;
 
+  /**
+   * The header of Java serialization. It writes a repeated object as a reference, so its bytes
+   * depend on which equal values are one object. That differs after a restore.
+   */
+  private static final int JAVA_SERIALIZATION = 0xACED_0005;
+
   /** A sum of these hashes is the same for all orders of a map or a set in a result. */
   private static final long[] HASH_OF_BYTE =
       LongStream.range(0, 256).map(value -> new EntryHash().add(value).toLong()).toArray();
@@ -52,8 +58,14 @@ public final class Checkpoints {
     results = mix(mix(results, index), crc.getValue());
     if (contents != Checkpoint.UNKNOWN && result != null && result.length > 0) {
       long sum = 0;
+      int lastBytes = 0;
       for (byte value : result) {
         sum += HASH_OF_BYTE[value & 0xFF];
+        lastBytes = (lastBytes << Byte.SIZE) | (value & 0xFF);
+        if (lastBytes == JAVA_SERIALIZATION) {
+          contents = Checkpoint.UNKNOWN;
+          return;
+        }
       }
       contents = mix(mix(contents, index), sum);
     }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the commands that fail {@link StateMachine#checkKnown} out of the leader's log, where they
  * would suspend every replica with the same release. The same goes for commands of a log format
- * that is not active, which only the leader may know. Confined to the event loop.
+ * that is not active, which only the leader may know, and for retries of {@link UndoneCommands}.
+ * Confined to the event loop.
  *
  * <p>The apply thread gives each command a {@link Verdict}, apart from the small ones of a module.
  * Meanwhile, the proposals keep their places in the queue of the event loop, so they expire and are
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class CommandFilter {
-  /** The size of a batch, after which committed commands and queries get their turn. */
+  /** The size of a batch. The apply thread also ends a batch that takes long. */
   private static final long BATCH_BYTES = 1 << 20;
 
   /** The size up to which the event loop decodes a command of a module itself. */
@@ -40,7 +41,7 @@ public final class CommandFilter {
   private final Applier applier;
   private final Measurements measurements;
 
-  /** Whether the state machine overrides the check. If not, no proposal waits for a verdict. */
+  /** Whether the state machine overrides the check. */
   private final boolean hasCheck;
 
   /** The state machine, if it is a module that no decorator of the application wraps. */
@@ -48,6 +49,9 @@ public final class CommandFilter {
 
   /** Returns the refusal of a command of a log format, or null if the format is active. */
   private final IntFunction<@Nullable NotExecutedException> formatRefusal;
+
+  /** The latest skip that the verdicts of the waiting proposals take into account. */
+  private long knownSkip;
 
   public CommandFilter(
       Applier applier,
@@ -66,13 +70,19 @@ public final class CommandFilter {
    * the refused ones among them, and has the next ones checked.
    */
   public List<Proposal> passed(List<Proposal> waiting) {
-    if (!hasCheck) {
+    boolean hasUndone = !applier.undone().isEmpty();
+    if (!hasCheck && !hasUndone) {
       return waiting;
+    }
+    long skip = applier.rollbacks.lastSkipIndex();
+    if (skip != knownSkip) {
+      knownSkip = skip;
+      waiting.forEach(proposal -> proposal.verdict = null);
     }
     boolean isIdle = !applier.hasChecks(); // first, or a batch that just ends is checked again
     int end = 0;
     while (end < waiting.size()
-        && (!waiting.get(end).lacksVerdict() || passAtOnce(waiting.get(end)))) {
+        && (!waiting.get(end).lacksVerdict() || (!hasUndone && passAtOnce(waiting.get(end))))) {
       end++;
     }
     if (end < waiting.size() && isIdle) {
@@ -110,7 +120,7 @@ public final class CommandFilter {
     Verdict verdict = proposal.verdict;
     NotExecutedException refusal = null;
     if (verdict instanceof Verdict.Refused refused) {
-      refusal = NotExecutedException.permanent(refused.reason());
+      refusal = refused.why();
     } else if (verdict instanceof Verdict.Known known) {
       refusal = formatRefusal.apply(known.format());
     }

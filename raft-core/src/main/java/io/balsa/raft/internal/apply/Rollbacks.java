@@ -74,6 +74,11 @@ public final class Rollbacks {
     return hasOldMark || halt != null || snapshotIndex < lastSkip.index();
   }
 
+  /** Returns the index of the latest entry of type SKIP, or 0; thread-safe. */
+  long lastSkipIndex() {
+    return lastSkip.index();
+  }
+
   long appliedBefore() {
     return appliedBefore;
   }

@@ -37,6 +37,15 @@ public enum Failure {
   UNDONE;
 
   /**
+   * The reason with which a leader refuses the retry of a command that was undone. To a session, it
+   * travels as {@link #REFUSED}, because it speaks only for one attempt, and {@link #UNDONE} is
+   * final. Sessions recognize the refusal by this text, which therefore never changes.
+   */
+  public static final String EQUAL_COMMAND =
+      "an equal command has thrown an exception and was undone, so this one is refused for a while,"
+          + " and as long as a member is down. The log of each node has the stack trace";
+
+  /**
    * Returns the kind of failure of an exception.
    *
    * @param why the exception that ended a request

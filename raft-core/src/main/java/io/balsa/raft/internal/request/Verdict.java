@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.request;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.internal.support.LogFormat;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,7 +14,7 @@ public sealed interface Verdict {
   record Known(int format) implements Verdict {}
 
   /** The command must not enter the log. */
-  record Refused(String reason) implements Verdict {}
+  record Refused(NotExecutedException why) implements Verdict {}
 
   /**
    * The proposal is the last part of a command whose other parts the leader does not have. They may

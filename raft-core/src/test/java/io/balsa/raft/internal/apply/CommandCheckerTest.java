@@ -53,7 +53,10 @@ class CommandCheckerTest {
       };
 
   private final CommandChecker checker =
-      new CommandChecker(TestSettings.of(machine, Limits.forHeap(1 << 30)));
+      new CommandChecker(
+          TestSettings.of(machine, Limits.forHeap(1 << 30)),
+          new UndoneCommands(),
+          new RollbackBudget());
 
   /** Returns the entry that the leader appends for the part at an offset. */
   private byte[] check(int offset) {

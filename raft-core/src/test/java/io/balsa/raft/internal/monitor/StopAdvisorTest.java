@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The advice of a leader with two followers. */
 class StopAdvisorTest implements StopAdvisor.Replicas {
+  private static final NodeStatus.Health HEALTHY = new NodeStatus.Health(NodeStatus.State.OK, "");
   private static final NodeId N2 = new NodeId("n2");
   private static final NodeId N3 = new NodeId("n3");
   private static final int TIMEOUT = RaftOptions.defaults().electionTicks();
@@ -65,7 +66,7 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
       raft.takeEffects();
       advisor.tick(raft, this, now);
     }
-    return advisor.advice();
+    return advisor.advice(HEALTHY);
   }
 
   private void accept(NodeId from, long index) {
@@ -79,7 +80,7 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
 
   @Test
   void eachNodeCanStopWhileAllAreUpToDate() {
-    assertUnsafe(advisor.advice(), "not heard from a leader");
+    assertUnsafe(advisor.advice(HEALTHY), "not heard from a leader");
     assertThat(adviceAfter(2 * TIMEOUT, true).ok()).isTrue();
     assertThat(link.packets).last().isInstanceOf(Packet.StopAdvice.class);
     assertThat(((Packet.StopAdvice) link.packets.get(link.packets.size() - 1)).isSafe()).isTrue();
@@ -157,9 +158,9 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
     Raft follower = ReadinessTest.follower();
     advisor.onAdvice(new Packet.StopAdvice(true, "safe"), 0);
     advisor.tick(follower, this, TIMEOUT);
-    assertThat(advisor.advice().ok()).isTrue();
+    assertThat(advisor.advice(HEALTHY).ok()).isTrue();
     advisor.tick(follower, this, 3L * TIMEOUT);
-    assertUnsafe(advisor.advice(), "not heard from a leader");
+    assertUnsafe(advisor.advice(HEALTHY), "not heard from a leader");
   }
 
   @Override

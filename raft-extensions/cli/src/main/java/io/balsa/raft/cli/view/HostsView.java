@@ -224,14 +224,19 @@ public final class HostsView {
       }
       return new NodeStatus.Check(false, String.join("; ", failures()));
     }
+    String warning = "";
     for (GroupView group : groups()) {
       Replica own = group.replica(id);
+      if (own != null && own.summary().health().has(NodeStatus.Condition.COMMAND_SKIPPED)) {
+        warning = ". Group " + group.name() + ": " + own.summary().safeToStop().reason();
+      }
       String obstacle = own == null ? null : group.obstacleToStop(own);
       if (obstacle != null) {
         return new NodeStatus.Check(false, withFailures("group " + group.name() + ": " + obstacle));
       }
     }
-    return new NodeStatus.Check(true, "each group of this host has a majority without it");
+    return new NodeStatus.Check(
+        true, "each group of this host has a majority without it" + warning);
   }
 
   /** Returns the address in an item of {@code --nodes}, or a stored one, which is not checked. */

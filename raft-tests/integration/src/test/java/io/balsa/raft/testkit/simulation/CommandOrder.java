@@ -1,9 +1,11 @@
 package io.balsa.raft.testkit.simulation;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,19 +16,29 @@ import java.util.TreeMap;
  */
 final class CommandOrder {
   /** {@code indexes} has the log index of each executed command of the caller, by its number. */
-  private record Call(int number, TreeMap<Integer, Long> indexes) {}
+  record Call(int number, TreeMap<Integer, Long> indexes) {}
 
   private final Map<Object, TreeMap<Integer, Long>> callers = new IdentityHashMap<>();
-  private final Map<ByteBuffer, Call> calls = new HashMap<>();
-  private final Set<ByteBuffer> refused = new HashSet<>();
+  private final Set<Call> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /** The calls of each command. There are several if a caller retries one that was undone. */
+  private final Map<ByteBuffer, List<Call>> calls = new HashMap<>();
+
+  private int callCount;
 
   /** The index of a command that was both refused and executed, or 0. */
   private long refusedIndex;
 
-  /** Records a call. No two calls have the same command. */
+  /** Records a call. An earlier call with the same command has failed. */
   void proposed(Object caller, byte[] command) {
     TreeMap<Integer, Long> indexes = callers.computeIfAbsent(caller, first -> new TreeMap<>());
-    calls.put(ByteBuffer.wrap(command), new Call(calls.size(), indexes));
+    calls
+        .computeIfAbsent(ByteBuffer.wrap(command), first -> new ArrayList<>())
+        .add(new Call(callCount++, indexes));
+  }
+
+  List<Call> callsOf(byte[] command) {
+    return calls.getOrDefault(ByteBuffer.wrap(command), List.of());
   }
 
   /**
@@ -34,20 +46,26 @@ final class CommandOrder {
    * lost, so the next command that any replica applies reports a contradiction.
    */
   void refused(byte[] command) {
-    Call call = calls.get(ByteBuffer.wrap(command));
-    refused.add(ByteBuffer.wrap(command));
+    Call call = callsOf(command).getLast();
+    refused.add(call);
     refusedIndex = call.indexes.getOrDefault(call.number, refusedIndex);
   }
 
   /** Checks a command that any replica applies. */
   void applied(long index, byte[] command) {
-    if (refused.contains(ByteBuffer.wrap(command))) {
+    Call call = null;
+    for (Call next : callsOf(command)) {
+      call = next;
+      if (call.indexes.getOrDefault(call.number, 0L) == index) {
+        break; // a slow replica has reached an earlier call
+      }
+    }
+    if (refused.contains(call)) {
       refusedIndex = index;
     }
     if (refusedIndex > 0) {
       throw new AssertionError("the command at index " + refusedIndex + " failed as not executed");
     }
-    Call call = calls.get(ByteBuffer.wrap(command));
     if (call == null) {
       return;
     }

@@ -34,8 +34,13 @@ final class IdleState {
       Set.of(
           // expired permits without a chunk, until the next download
           "DownloadLimiter.permits",
+          // one for each open session, and one for the commands without a session
+          "RollbackBudget.senders",
+          // for a few minutes
+          "UndoneCommands.byHash",
+          // until the next command
+          "FailedCommands.failedAt",
           // until the next rollback
-          "RollbackBudget.waits",
           "Skips.byCommand",
           // the option balsa.skip
           "ReplicatedStateMachine.skipped",

@@ -9,6 +9,7 @@ import io.balsa.raft.SessionLostException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.protocol.Failure;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -203,9 +204,9 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   /** Proposes the command behind up to two others, which change no value, without waiting. */
   private CompletableFuture<byte[]> pipeline(
       Object caller, Function<byte[], CompletableFuture<byte[]>> target, Request request) {
+    long number = request.number + order.get().callsOf(request.command()).size(); // new in a retry
     for (int i = 0; i < request.number % 3; i++) {
-      byte[] filler =
-          new Request(Kind.READ, request.key, request.number, i, request.call).command();
+      byte[] filler = new Request(Kind.READ, request.key, number, i, request.call).command();
       propose(caller, target, filler);
     }
     return propose(caller, target, request.command());
@@ -218,7 +219,8 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     CompletableFuture<byte[]> response = target.apply(command);
     response.whenComplete((result, failure) -> {
       if (failure instanceof NotExecutedException
-          && !(failure instanceof CommandRejectedException)) {
+          && (!(failure instanceof CommandRejectedException)
+              || Failure.EQUAL_COMMAND.equals(failure.getMessage()))) {
         calls.refused(command);
       }
     });

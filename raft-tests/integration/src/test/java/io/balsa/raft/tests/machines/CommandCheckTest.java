@@ -92,6 +92,21 @@ class CommandCheckTest {
     assertThat(threads).containsExactly("check balsa-default-n1-apply");
   }
 
+  @Test
+  void longQueueOfChecksHoldsUpNeitherItsFirstCommandsNorReads() {
+    start();
+    onCheck = command -> cluster.pause(Duration.ofMillis(1));
+    List<CompletableFuture<byte[]>> sent = new ArrayList<>();
+    for (int i = 0; i < 5_000; i++) {
+      sent.add(cluster.node("n1").proposeAtMostOnce(new byte[1]));
+    }
+    cluster.result(sent.getFirst());
+    cluster.result(cluster.<Rows>node("n1").read(Rows::count));
+    assertThat(checkedSizes).hasSizeLessThan(500);
+    sent.forEach(cluster::result);
+    assertThat(checkedSizes).hasSize(5_000);
+  }
+
   /** The session of a follower repeats the command meanwhile. */
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})

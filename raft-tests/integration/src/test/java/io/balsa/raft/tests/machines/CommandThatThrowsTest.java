@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,10 +76,10 @@ class CommandThatThrowsTest {
   void onlyItsCallerFails(String id) {
     deploy(() -> new Bank(false));
     assertUndone(node(id).propose(BAD));
-    assertUndone(node(id).proposeAtMostOnce(BAD));
+    assertUndone(node(id).proposeAtMostOnce("bad too".getBytes(UTF_8)));
     List<CompletableFuture<byte[]>> sent = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
-      sent.add(node(THREE.get(i % 3)).propose(i % 20 == 7 ? BAD : PLAIN));
+      sent.add(node(THREE.get(i % 3)).propose(i % 20 == 7 ? ("bad" + i).getBytes(UTF_8) : PLAIN));
     }
     for (int i = 0; i < 60; i++) {
       if (i % 20 == 7) {
@@ -187,38 +186,6 @@ class CommandThatThrowsTest {
     cluster.result(node("n1").propose(PLAIN));
     assertUndone(node("n1").propose(BAD));
     assertAccounts("-2/102");
-  }
-
-  // ---- the limit for rollbacks
-
-  @Test
-  void badCommandsThatDifferTakeAThirdOfTheTime() {
-    Duration restore = Duration.ofMillis(200);
-    List<Long> rollbacks = new ArrayList<>();
-    THREE.forEach(id ->
-        cluster.start(
-            id,
-            new Bank(false) {
-              @Override
-              public void restore(InputStream snapshot) throws IOException {
-                super.restore(snapshot);
-                if (id.equals("n1")) {
-                  rollbacks.add(to);
-                  cluster.pause(restore);
-                }
-              }
-            }));
-    cluster.makeLeader("n1");
-    cluster.result(node("n3").propose(PLAIN));
-    for (int i = 0; i < 1000; i++) {
-      var unused =
-          node("n2").withTimeout(Duration.ofMinutes(1)).propose(("bad" + i).getBytes(UTF_8));
-    }
-    cluster.runFor(Duration.ofSeconds(30));
-    assertThat(rollbacks).hasSizeBetween(20, 56); // 30 s / (3 * 0.2 s), and the free ones
-    int before = rollbacks.size();
-    cluster.result(node("n3").propose(PLAIN));
-    assertThat(rollbacks.size() - before).as("another session does not wait").isLessThan(2);
   }
 
   // ---- the check of the rollback

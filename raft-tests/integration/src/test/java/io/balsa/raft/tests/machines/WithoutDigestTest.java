@@ -10,9 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RequestCodec;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.tests.support.SingleThreadCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectOutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -79,7 +84,8 @@ class WithoutDigestTest {
     restart("n3", new Forgetful());
     add();
     assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
-    assertThat(cluster.health("n3").problem()).contains("results", "raise its version");
+    assertThat(cluster.health("n3").problem())
+        .contains("results", "different bytes", "digest()", "raise its version");
 
     cluster.start("n3", new Forgetful()); // ends before it has replayed anything
     restart("n3", new Forgetful());
@@ -132,6 +138,49 @@ class WithoutDigestTest {
     restart("n3", new Rows().withResult("[yz, x]"));
     addAndAssertAllServe();
     assertThat(cluster.health("n1").has(RESULTS_DIFFER)).isTrue();
+  }
+
+  /** The restored text is another object than the literal, so it is not written as a reference. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void javaSerializationStopsNoNode(boolean hasCodec) {
+    Supplier<Rows> release =
+        () ->
+            new Rows() {
+              private String first = "OPEN";
+
+              @Override
+              public byte[] apply(CommandContext context, byte[] command) {
+                super.apply(context, command);
+                String[] states = {first, "OPEN"};
+                var codec =
+                    new RequestCodec<byte[], String[]>(
+                        c -> c, c -> c, r -> serialize(r), r -> null);
+                return hasCodec ? codec.execute(command, c -> states) : serialize(states);
+              }
+
+              @Override
+              public void restore(InputStream snapshot) throws IOException {
+                super.restore(snapshot);
+                first = count() > 0 ? String.valueOf(first.toCharArray()) : first;
+              }
+            };
+    deploy(release);
+    add();
+    cluster.result(cluster.node("n3").snapshot());
+    restart("n3", release.get());
+    addAndAssertAllServe();
+    assertThat(cluster.health("n1").has(RESULTS_DIFFER)).isTrue();
+  }
+
+  private static byte[] serialize(Object value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+      out.writeObject(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
   }
 
   @Test

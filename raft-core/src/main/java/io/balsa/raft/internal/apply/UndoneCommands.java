@@ -1,0 +1,94 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.EntryHash;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The commands that have recently thrown on this node. As leader, the node refuses equal ones,
+ * because each retry would pause the cluster again. The apply thread adds and checks commands, and
+ * the event loop lets them expire.
+ *
+ * <p>A command such as "take the next job" may throw in only one state. So the first refusal is
+ * short, and it doubles only as long as no equal command succeeds. No refusal ends while the
+ * members could not undo the command again, because a retry would then halt them. A command is
+ * forgotten {@link #MAX_NANOS} after its refusal.
+ */
+@NullMarked
+public final class UndoneCommands {
+  private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(160);
+
+  /** Outlasts the time between two restarts of a rollout, when the releases differ. */
+  private static final long AFTER_RESTART_NANOS = TimeUnit.SECONDS.toNanos(40);
+
+  private static final int MAX_COMMANDS = 1024;
+
+  private static final class Refusal {
+    long nanos = FIRST_NANOS;
+    long elapsed;
+  }
+
+  private final SequencedMap<Long, Refusal> byHash = new LinkedHashMap<>();
+  private volatile boolean isEmpty = true;
+
+  /** Returns the value by which equal commands are recognized. */
+  public static long hash(byte[] command) {
+    return new EntryHash().add(command).toLong();
+  }
+
+  /** Returns whether no command is remembered. Takes no lock. */
+  public boolean isEmpty() {
+    return isEmpty;
+  }
+
+  void onThrown(byte[] command) {
+    long hash = hash(command);
+    Refusal next = new Refusal();
+    synchronized (this) {
+      Refusal before = byHash.putLast(hash, next);
+      if (before != null) {
+        next.nanos = Math.min(2 * before.nanos, MAX_NANOS);
+      } else if (byHash.size() > MAX_COMMANDS) {
+        byHash.pollFirstEntry();
+      }
+      isEmpty = false;
+    }
+  }
+
+  /** The state machine has executed or rejected a command. */
+  void onOutcome(byte[] command) {
+    if (!isEmpty) {
+      long hash = hash(command);
+      synchronized (this) {
+        byHash.remove(hash);
+        isEmpty = byHash.isEmpty();
+      }
+    }
+  }
+
+  boolean refuses(byte[] command) {
+    long hash = hash(command);
+    synchronized (this) {
+      Refusal refusal = byHash.get(hash);
+      return refusal != null && refusal.elapsed < refusal.nanos;
+    }
+  }
+
+  /** Lets time pass in which the members could undo a command. */
+  public synchronized void elapse(long nanos) {
+    byHash.values().forEach(refusal -> refusal.elapsed += nanos);
+    byHash.values().removeIf(refusal -> refusal.elapsed >= refusal.nanos + MAX_NANOS);
+    isEmpty = byHash.isEmpty();
+  }
+
+  /** Begins all refusals again, also those that are over. */
+  public synchronized void onMemberDown() {
+    for (Refusal refusal : byHash.values()) {
+      refusal.nanos = Math.max(refusal.nanos, AFTER_RESTART_NANOS);
+      refusal.elapsed = 0;
+    }
+  }
+}
