@@ -16,13 +16,7 @@
   <description>Runs a Balsa node in a Spring Boot service, with locks, elections, probes and metrics.</description>
 
   <properties>
-    <!-- The oldest Spring Boot that the starter supports, and the versions that it manages. The
-         tests of raft-spring-example use the newest one. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <netty.version>4.1.136.Final</netty.version>
-    <shedlock.version>7.12.0</shedlock.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
   </properties>
 
   <dependencies>
@@ -41,13 +35,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-jackson</artifactId>
-      <exclusions>
-        <!-- The codec uses the Jackson of the service: 2 with Spring Boot 3, and 3 with Spring Boot 4. -->
-        <exclusion>
-          <groupId>tools.jackson.core</groupId>
-          <artifactId>jackson-databind</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -57,7 +44,7 @@
     <!-- The service chooses their versions. Only Spring Boot itself is necessary. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -66,19 +53,6 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <!-- The health indicators of Spring Boot 4, only for the compiler. -->
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
-      <version>4.0.0</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>
@@ -158,13 +132,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
-        </configuration>
       </plugin>
     </plugins>
   </build>

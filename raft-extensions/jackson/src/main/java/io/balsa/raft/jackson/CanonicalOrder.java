@@ -1,7 +1,5 @@
 package io.balsa.raft.jackson;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -13,16 +11,13 @@ import java.util.Map;
  * their results, but the order of {@code Set.copyOf} or a hash table differs between processes.
  */
 final class CanonicalOrder {
-  private final Json json;
   private final Map<Object, String> texts = new IdentityHashMap<>();
 
-  private CanonicalOrder(Json json) {
-    this.json = json;
-  }
+  private CanonicalOrder() {}
 
   /** Returns a sorted copy of a set or a map. */
-  static Object sorted(Object setOrMap, Json json) {
-    Comparator<Object> order = Comparator.nullsFirst(new CanonicalOrder(json)::compare);
+  static Object sorted(Object setOrMap) {
+    Comparator<Object> order = Comparator.nullsFirst(new CanonicalOrder()::compare);
     if (setOrMap instanceof Map<?, ?> map) {
       Map<Object, Object> copy = new LinkedHashMap<>();
       map.entrySet().stream()
@@ -42,19 +37,11 @@ final class CanonicalOrder {
     return natural != 0
         ? natural
         : texts
-            .computeIfAbsent(first, this::write)
-            .compareTo(texts.computeIfAbsent(second, this::write));
+            .computeIfAbsent(first, Json::write)
+            .compareTo(texts.computeIfAbsent(second, Json::write));
   }
 
   private static Class<?> classOf(Object value) {
     return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-  }
-
-  private String write(Object value) {
-    try {
-      return json.write(value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

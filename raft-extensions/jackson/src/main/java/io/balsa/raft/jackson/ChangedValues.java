@@ -65,15 +65,11 @@ final class ChangedValues {
   /** The copy of each object so far, because {@code @JsonIdentityInfo} allows cycles. */
   private final Map<Object, Object> copies = new IdentityHashMap<>(2);
 
-  private final Json json;
-
-  private ChangedValues(Json json) {
-    this.json = json;
-  }
+  private ChangedValues() {}
 
   /** Throws an {@link InvalidInputException} that names the first field that differs. */
-  static void check(Object sent, Object copy, Json json) {
-    new ChangedValues(json).compare(sent, copy, Object.class, null);
+  static void check(Object sent, Object copy) {
+    new ChangedValues().compare(sent, copy, Object.class, null);
   }
 
   private void compare(
@@ -99,11 +95,7 @@ final class ChangedValues {
         Iterator<?> others = other.iterator();
         items.forEach(item -> compare(item, others.next(), argument(declared, 0), place));
       } else if (!copy.equals(sent)) { // sorting pairs the elements that lack equals
-        compare(
-            CanonicalOrder.sorted(sent, json),
-            CanonicalOrder.sorted(copy, json),
-            List.class,
-            place);
+        compare(CanonicalOrder.sorted(sent), CanonicalOrder.sorted(copy), List.class, place);
       }
     } else if (sent instanceof Optional<?> value && copy instanceof Optional<?> other) {
       compare(value.orElse(null), other.orElse(null), argument(declared, 0), place);
@@ -124,7 +116,7 @@ final class ChangedValues {
   private void compareOrder(Object sent, Object copy, Type declared, @Nullable Field place) {
     Type type = declared instanceof ParameterizedType generic ? generic.getRawType() : declared;
     if (type == LinkedHashSet.class || type == LinkedHashMap.class) {
-      Iterator<?> sorted = keys(CanonicalOrder.sorted(sent, json)).iterator();
+      Iterator<?> sorted = keys(CanonicalOrder.sorted(sent)).iterator();
       require(
           keys(sent).stream().allMatch(key -> key == sorted.next()),
           place,

@@ -16,23 +16,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Refuses the annotations that only the other version of Jackson reads. The versions share {@code
- * jackson-annotations}, but each has its own {@code @JsonDeserialize} or {@code @JsonNaming}.
+ * Refuses the annotations that only Jackson 2 reads, which an application may also use. The
+ * versions share {@code jackson-annotations}, but each has its own {@code @JsonDeserialize} or
+ * {@code @JsonNaming}.
  */
 final class IgnoredAnnotations {
   private final Set<Class<?>> checked = new HashSet<>();
-  private final Json json;
 
-  private IgnoredAnnotations(Json json) {
-    this.json = json;
-  }
+  private IgnoredAnnotations() {}
 
   /**
    * Throws an {@link IllegalArgumentException} if a type or a part of it has such an annotation.
    * Returns the classes that it has checked.
    */
-  static Set<Class<?>> check(Class<?> declared, Json json) {
-    IgnoredAnnotations annotations = new IgnoredAnnotations(json);
+  static Set<Class<?>> check(Class<?> declared) {
+    IgnoredAnnotations annotations = new IgnoredAnnotations();
     annotations.checkTypes(declared);
     return annotations.checked;
   }
@@ -80,12 +78,12 @@ final class IgnoredAnnotations {
   private void checkElement(AnnotatedElement element, Class<?> owner) {
     for (Annotation annotation : annotations(element).toList()) {
       String name = nameOf(annotation);
-      String own = json.annotationPackage() + name.substring(name.lastIndexOf('.'));
+      String own = "tools.jackson.databind.annotation" + name.substring(name.lastIndexOf('.'));
       if (annotations(element)
           .noneMatch(twin ->
               nameOf(twin).equals(own) && (hasArguments(twin) || !hasArguments(annotation)))) {
         throw new IllegalArgumentException(
-            "JsonCodec's version of Jackson ignores @%s in %s: put @%s beside it, or in its place. Give it the same arguments, and port the classes that they name"
+            "JsonCodec uses Jackson 3, which ignores @%s in %s: put @%s beside it, or in its place. Give it the same arguments, and port the classes that they name"
                 .formatted(name, owner.getName(), own));
       }
     }

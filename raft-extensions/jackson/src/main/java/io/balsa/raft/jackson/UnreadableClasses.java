@@ -35,12 +35,12 @@ final class UnreadableClasses {
   private UnreadableClasses() {}
 
   /** Throws an {@link IllegalArgumentException} if a type contains such a class. */
-  static void check(Class<?> snapshot, Json json) {
+  static void check(Class<?> snapshot) {
     UnreadableClasses classes = new UnreadableClasses();
     classes.pending.add(snapshot);
     String refusal = "JsonCodec could not restore " + snapshot.getName() + ": ";
     try {
-      json.prepareToRead(classes);
+      Json.prepareToRead(classes);
     } catch (IOException e) {
       throw new IllegalArgumentException(refusal + e.getMessage(), e);
     }

@@ -46,8 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A value that a command can bring into the state must come back from a snapshot. */
 @Tag("slow")
 class ExtremeValuesTest {
-  private static final List<Json> JACKSONS = List.of(Jackson2.INSTANCE, Jackson3.INSTANCE);
-
   record Uses<T>(T field, Map<T, Integer> keys) {}
 
   record Values(
@@ -160,14 +158,10 @@ class ExtremeValuesTest {
   void arrivesAndIsRestoredAsFieldAndKey(Object value) throws Exception {
     Values values = Values.of(value);
     assertRestored(values);
-    for (Json sender : JACKSONS) {
-      for (Json node : JACKSONS) {
-        Values copy =
-            node.read(new Json.Text(sender.write(values).getBytes(UTF_8), 0), Values.class, false);
-        assertThat(copy).isEqualTo(values);
-        ChangedValues.check(values, copy, sender);
-      }
-    }
+    Values copy =
+        Json.read(new Json.Text(Json.write(values).getBytes(UTF_8), 0), Values.class, false);
+    assertThat(copy).isEqualTo(values);
+    ChangedValues.check(values, copy);
   }
 
   @ParameterizedTest
@@ -213,27 +207,21 @@ class ExtremeValuesTest {
         BigInteger integer,
         Map<BigDecimal, Integer> decimals,
         Map<BigInteger, Integer> integers) {}
-    for (Json json : JACKSONS) {
-      var codec = JsonCodec.of(Sum.class, Boolean.class, json);
-      for (String type : List.of("decimal", "integer")) {
-        for (String form : List.of("{'%s':%s}", "{'%s':'%s'}", "{'%ss':{'%s':1}}")) {
-          String command = "Sum " + form.replace('\'', '"').formatted(type, number);
-          assertThatThrownBy(() -> codec.execute(command.getBytes(UTF_8), sum -> true), command)
-              .isInstanceOf(CommandRejectedException.class);
-        }
+    var codec = JsonCodec.of(Sum.class, Boolean.class);
+    for (String type : List.of("decimal", "integer")) {
+      for (String form : List.of("{'%s':%s}", "{'%s':'%s'}", "{'%ss':{'%s':1}}")) {
+        String command = "Sum " + form.replace('\'', '"').formatted(type, number);
+        assertThatThrownBy(() -> codec.execute(command.getBytes(UTF_8), sum -> true), command)
+            .isInstanceOf(CommandRejectedException.class);
       }
     }
   }
 
   private static void assertRestored(Record state) throws IOException {
-    for (Json writer : JACKSONS) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      writer.writeSnapshot(state, out);
-      for (Json reader : JACKSONS) {
-        Record restored =
-            reader.readSnapshot(new ByteArrayInputStream(out.toByteArray()), state.getClass());
-        assertThat(restored).as("from %s to %s", writer, reader).isEqualTo(state);
-      }
-    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Json.writeSnapshot(state, out);
+    Record restored =
+        Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), state.getClass());
+    assertThat(restored).isEqualTo(state);
   }
 }

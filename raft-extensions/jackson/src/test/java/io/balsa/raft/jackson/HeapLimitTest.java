@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** No command that the leader admits fills a heap of which the state needs half. */
 class HeapLimitTest {
@@ -102,9 +100,8 @@ class HeapLimitTest {
   }
 
   @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(strings = {"2", "3"})
-  void largestAdmittedCommandsFit(String jackson, @TempDir Path directory) throws Exception {
+  @Test
+  void largestAdmittedCommandsFit(@TempDir Path directory) throws Exception {
     Path output = directory.resolve("output");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classes =
@@ -112,8 +109,7 @@ class HeapLimitTest {
             + File.pathSeparator
             + System.getProperty("jdk.module.path", "");
     Process node =
-        new ProcessBuilder(
-                java, "-Xmx128m", "-XX:+UseG1GC", "-cp", classes, Node.class.getName(), jackson)
+        new ProcessBuilder(java, "-Xmx128m", "-XX:+UseG1GC", "-cp", classes, Node.class.getName())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -128,8 +124,7 @@ class HeapLimitTest {
   /** Executes nearly the largest command of each shape that passes the check. */
   static final class Node {
     public static void main(String[] args) {
-      Json json = args[0].equals("2") ? Jackson2.INSTANCE : Jackson3.INSTANCE;
-      RequestCodec<Load, Boolean> codec = JsonCodec.of(Load.class, Boolean.class, json);
+      RequestCodec<Load, Boolean> codec = JsonCodec.of(Load.class, Boolean.class);
       int heap = (int) Runtime.getRuntime().maxMemory();
       byte[][] state = new byte[heap / 2 / 16_384][16_384];
       for (Shape shape : Stream.concat(Stream.of(TEXT, DATA), COSTLY.stream()).toList()) {

@@ -49,7 +49,8 @@ import java.util.UUID;
 
 /**
  * The values whose bytes are in the directory {@code jackson2} of the test resources. Commit
- * e27cdf3e0 wrote those files with Jackson 2.23.1, so neither the files nor these values can change.
+ * e27cdf3e0 wrote those files with Jackson 2.23.1, so neither the files nor these values can
+ * change.
  */
 final class Jackson2Samples {
   sealed interface Sample {}

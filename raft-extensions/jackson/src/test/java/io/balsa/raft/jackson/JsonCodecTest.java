@@ -51,12 +51,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both versions of Jackson write and read the same bytes, because a service upgrades Spring. */
-@ParameterizedClass
-@ValueSource(ints = {2, 3})
 class JsonCodecTest {
   sealed interface Command {}
 
@@ -82,14 +77,8 @@ class JsonCodecTest {
     OFF {}
   }
 
-  private final Json json;
-  private final RequestCodec<Command, Command> codec;
+  private final RequestCodec<Command, Command> codec = JsonCodec.of(Command.class, Command.class);
   private final List<Command> executed = new ArrayList<>();
-
-  JsonCodecTest(int jackson) {
-    json = jackson == 2 ? Jackson2.INSTANCE : Jackson3.INSTANCE;
-    codec = JsonCodec.of(Command.class, Command.class, json);
-  }
 
   private Command echo(String command) {
     return codec.decodeResult(
@@ -139,7 +128,7 @@ class JsonCodecTest {
             OptionalDouble.of(total),
             Map.of(bytes, total),
             Map.of(total, bytes));
-    assertThat(json.write(usage))
+    assertThat(Json.write(usage))
         .isEqualTo(
             """
             {"bytes":1.2345679E8,"totals":[2.0E23],"mean":2.0E23,\
@@ -258,25 +247,19 @@ class JsonCodecTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonCodec.of(Plain.class, Void.class))
         .withMessageContaining("@JsonDeserialize");
-    var locales = JsonCodec.of(Annotated.class, Annotated.class, json);
+    var locales = JsonCodec.of(Annotated.class, Annotated.class);
     Annotated sent = new Annotated(Locale.GERMANY);
     assertThat(locales.decodeResult(locales.execute(locales.encode(sent), same -> same)))
         .isEqualTo(sent);
   }
 
-  /** Encodes with this Jackson, and expects an equal value from both versions. */
   private <T> void assertArrives(Class<T> type, T value) {
-    byte[] bytes = JsonCodec.of(type, type, json).encode(value);
-    for (Json receiver : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
-      UnreadableClasses.check(type, receiver);
-      RequestCodec<T, T> other = JsonCodec.of(type, type, receiver);
-      assertThat(other.encode(value)).asString(UTF_8).isEqualTo(new String(bytes, UTF_8));
-      assertThat(
-              other.send(value, sent -> completedFuture(other.execute(bytes, same -> same))).join())
-          .usingRecursiveComparison()
-          .withStrictTypeChecking()
-          .isEqualTo(value);
-    }
+    UnreadableClasses.check(type);
+    RequestCodec<T, T> own = JsonCodec.of(type, type);
+    assertThat(own.send(value, sent -> completedFuture(own.execute(sent, same -> same))).join())
+        .usingRecursiveComparison()
+        .withStrictTypeChecking()
+        .isEqualTo(value);
   }
 
   static final class MappedFlag {
@@ -342,7 +325,7 @@ class JsonCodecTest {
       Collections.reverse(commands);
       Sets sets =
           new Sets(new LinkedHashSet<>(numbers), List.of(new LinkedHashSet<>(commands)), switches);
-      assertThat(json.write(sets))
+      assertThat(Json.write(sets))
           .isEqualTo(
               """
               {"numbers":[null,9,10],"commands":[[{"Reserve":{"seat":"A","price":1}},\
@@ -358,7 +341,7 @@ class JsonCodecTest {
     Map<Currency, Integer> prices = new LinkedHashMap<>();
     prices.put(Currency.getInstance("USD"), 2);
     prices.put(Currency.getInstance("EUR"), 1);
-    assertThat(json.write(new Prices(prices))).isEqualTo("{\"prices\":{\"EUR\":1,\"USD\":2}}");
+    assertThat(Json.write(new Prices(prices))).isEqualTo("{\"prices\":{\"EUR\":1,\"USD\":2}}");
   }
 
   @Test
@@ -378,10 +361,10 @@ class JsonCodecTest {
     }
     Cart cart = new Cart("ann", List.of("tea"));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    json.writeSnapshot(cart, out);
-    assertThat(json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Cart.class))
+    Json.writeSnapshot(cart, out);
+    assertThat(Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Cart.class))
         .isEqualTo(cart);
-    assertThat(json.write(cart)).isEqualTo("{\"user\":\"ann\",\"goods\":[\"tea\"]}");
+    assertThat(Json.write(cart)).isEqualTo("{\"user\":\"ann\",\"goods\":[\"tea\"]}");
   }
 
   @Test
@@ -408,25 +391,23 @@ class JsonCodecTest {
       entries.put(key, key);
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    json.writeSnapshot(new Image(entries), out);
-    for (Json receiver : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
-      Image image = receiver.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Image.class);
-      assertThat(image.entries).containsExactlyEntriesOf(entries);
-    }
+    Json.writeSnapshot(new Image(entries), out);
+    Image image = Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Image.class);
+    assertThat(image.entries).containsExactlyEntriesOf(entries);
   }
 
   @Test
   void truncatedSnapshotIsAnIoException() {
     assertThatThrownBy(
-            () -> json.readSnapshot(new ByteArrayInputStream(new byte[] {'{'}), Image.class))
+            () -> Json.readSnapshot(new ByteArrayInputStream(new byte[] {'{'}), Image.class))
         .isInstanceOf(IOException.class);
   }
 
   private <T> T restore(Record state, Class<T> type) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    UnreadableClasses.check(state.getClass(), json);
-    json.writeSnapshot(state, out);
-    return json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type);
+    UnreadableClasses.check(state.getClass());
+    Json.writeSnapshot(state, out);
+    return Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type);
   }
 
   @Test
@@ -548,8 +529,7 @@ class JsonCodecTest {
                 Queued.class,
                 SortedKeys.class))
         .allSatisfy(type ->
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> JsonCodec.of(type, Void.class, json)));
+            assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.of(type, Void.class)));
     record Fine(Maybe<BigDecimal> price, SortedSet<String> names) {}
     assertArrives(
         Fine.class, new Fine(new Value<>(new BigDecimal("10.50")), new TreeSet<>(Set.of("a"))));
@@ -562,7 +542,7 @@ class JsonCodecTest {
   interface Named3 {}
 
   @Test
-  void refusesAnnotationsOfTheOtherJackson() {
+  void refusesAnnotationsOfJackson2() {
     record Pay2(@com.fasterxml.jackson.databind.annotation.JsonDeserialize Flag flag) {}
     record Pay3(@tools.jackson.databind.annotation.JsonDeserialize Flag flag) {}
     record Order2(long totalCents) implements Named2 {}
@@ -579,25 +559,29 @@ class JsonCodecTest {
     }
     List<Class<?>> two = List.of(Pay2.class, Order2.class, Size2.class, Deep2.class);
     List<Class<?>> three = List.of(Pay3.class, Order3.class, Size3.class, Deep3.class);
-    boolean isTwo = json == Jackson2.INSTANCE;
-    (isTwo ? two : three).forEach(type -> JsonCodec.of(type, type, json));
-    for (Class<?> type : isTwo ? three : two) {
+    three.forEach(type -> JsonCodec.of(type, type));
+    for (Class<?> type : two) {
       assertThatIllegalArgumentException()
           .as(type.getName())
-          .isThrownBy(() -> JsonCodec.of(type, type, json))
+          .isThrownBy(() -> JsonCodec.of(type, type))
           .withMessageContainingAll("@com.fasterxml.jackson", "@tools.jackson");
     }
     assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.snapshot(new Order2(1250)));
   }
 
   @Test
-  void acceptsAnnotationsOfBothJacksons() {
+  void worksBesideTheJackson2OfTheApplication() throws IOException {
     @com.fasterxml.jackson.databind.annotation.JsonNaming(
         com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
     @tools.jackson.databind.annotation.JsonNaming(
         tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
     record Order(long totalCents) {}
     assertArrives(Order.class, new Order(1250));
+    var own = new com.fasterxml.jackson.databind.ObjectMapper();
+    assertThat(own.writeValueAsString(new Order(1250)))
+        .isEqualTo(Json.write(new Order(1250)))
+        .isEqualTo("{\"total_cents\":1250}");
+    assertThat(own.readValue(Json.write(new Order(1250)), Order.class)).isEqualTo(new Order(1250));
   }
 
   @Test
@@ -616,21 +600,21 @@ class JsonCodecTest {
   }
 
   private <T> T read(String text, Class<T> type) throws IOException {
-    return json.read(new Json.Text(text.getBytes(UTF_8), 0), type, false);
+    return Json.read(new Json.Text(text.getBytes(UTF_8), 0), type, false);
   }
 
   @Test
-  void limitsAreTheSameInBothVersions() throws IOException {
+  void limitsAreNotThoseOfJackson() throws IOException {
     assertThat(read('"' + "x".repeat(21_000_000) + '"', String.class).length())
         .isEqualTo(21_000_000);
     assertThat(read("9".repeat(1000), BigDecimal.class)).isPositive();
     assertThatThrownBy(() -> read("9".repeat(1001), BigDecimal.class));
-    String deepest = json.write(Chain.of(250));
+    String deepest = Json.write(Chain.of(250));
     assertThat(read(deepest, Chain.class)).isNotNull();
     assertThatThrownBy(() -> read("{\"next\":" + deepest + "}", Chain.class));
-    assertThatThrownBy(() -> json.write(Chain.of(260)));
+    assertThatThrownBy(() -> Json.write(Chain.of(260)));
     assertThat(restore(Chain.of(500), Chain.class)).isNotNull();
-    assertThatThrownBy(() -> json.writeSnapshot(Chain.of(510), new ByteArrayOutputStream()))
+    assertThatThrownBy(() -> Json.writeSnapshot(Chain.of(510), new ByteArrayOutputStream()))
         .isInstanceOf(IOException.class);
   }
 }

@@ -49,16 +49,12 @@ class LostFieldsTest {
   @SuppressWarnings("unchecked")
   private static <T> void assertArrives(T value) {
     Class<T> type = (Class<T>) value.getClass();
-    for (Json json : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
-      UnreadableClasses.check(type, json);
-      RequestCodec<T, T> codec = JsonCodec.of(type, type, json);
-      assertThat(
-              codec
-                  .send(value, bytes -> completedFuture(codec.execute(bytes, same -> same)))
-                  .join())
-          .usingRecursiveComparison()
-          .isEqualTo(value);
-    }
+    UnreadableClasses.check(type);
+    RequestCodec<T, T> codec = JsonCodec.of(type, type);
+    assertThat(
+            codec.send(value, bytes -> completedFuture(codec.execute(bytes, same -> same))).join())
+        .usingRecursiveComparison()
+        .isEqualTo(value);
   }
 
   @Test

@@ -8,14 +8,18 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.ser.std.StdConvertingSerializer;
 
-/** Maven prefers the service's jackson-annotations to the newer one that Jackson 3 needs. */
+/** Maven prefers the versions of the service to the newer ones that the codec needs. */
 class OlderJacksonTest {
-  @Test
-  void conflictNamesTheJarToUpgrade() throws Exception {
+  /** Jackson 2.20 lacks the first class, and Jackson 3.0 the second. */
+  @ParameterizedTest
+  @ValueSource(classes = {JsonSerializeAs.class, StdConvertingSerializer.class, JsonMapper.class})
+  void conflictNamesTheJarToUpgrade(Class<?> missing) throws Exception {
     URL[] jars =
         Stream.of(
                 JsonCodec.class,
@@ -29,7 +33,7 @@ class OlderJacksonTest {
         new URLClassLoader(jars, ClassLoader.getPlatformClassLoader()) {
           @Override
           protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.equals(JsonSerializeAs.class.getName())) {
+            if (name.equals(missing.getName())) {
               throw new ClassNotFoundException(name);
             }
             return super.findClass(name);
@@ -40,7 +44,7 @@ class OlderJacksonTest {
       assertThatThrownBy(() -> of.invoke(null, String.class, String.class))
           .cause()
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("jackson-annotations");
+          .hasMessageContainingAll("jackson-annotations", "jackson-databind 3.1");
     }
   }
 }

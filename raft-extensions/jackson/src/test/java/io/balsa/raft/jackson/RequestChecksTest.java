@@ -52,23 +52,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request arrives as it was sent, or the sender or the leader refuses it. Replays do not. */
-@ParameterizedClass
-@ValueSource(ints = {2, 3})
 class RequestChecksTest {
   private static final String HALF_AN_EMOJI = "ok\uD83D";
 
-  private final Json json;
-
-  RequestChecksTest(int jackson) {
-    json = jackson == 2 ? Jackson2.INSTANCE : Jackson3.INSTANCE;
-  }
-
   private <T> RequestCodec<T, String> codec(Class<T> type) {
-    return JsonCodec.of(type, String.class, json);
+    return JsonCodec.of(type, String.class);
   }
 
   @SuppressWarnings("unchecked")
@@ -408,7 +398,6 @@ class RequestChecksTest {
     return ("Withdraw {" + fields.replace('\'', '"') + "}").getBytes(UTF_8);
   }
 
-  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
   @tools.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
   static final class Built {
     @JsonProperty private final int size;
@@ -440,7 +429,6 @@ class RequestChecksTest {
     assertExecuted(new Built(5));
   }
 
-  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = HalfBuilt.Builder.class)
   @tools.jackson.databind.annotation.JsonDeserialize(builder = HalfBuilt.Builder.class)
   static final class HalfBuilt {
     private final String note;

@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** A snapshot that no node could restore is not written. */
 class UnreadableClassesTest {
-  private static final List<Json> JACKSONS = List.of(Jackson2.INSTANCE, Jackson3.INSTANCE);
-
   sealed interface Place {}
 
   static final class Seat implements Place {
@@ -68,13 +66,11 @@ class UnreadableClassesTest {
     record Sealed(List<Place> places) {}
     record Subtypes(Area area) {}
     record Abstract(Vehicle vehicle) {}
-    for (Json json : JACKSONS) {
-      for (Class<?> type : List.of(Image.class, Sealed.class, Subtypes.class, Abstract.class)) {
-        assertThatIllegalArgumentException()
-            .as("%s with %s", type, json)
-            .isThrownBy(() -> UnreadableClasses.check(type, json))
-            .withMessageContaining(type == Abstract.class ? "Vehicle" : "Seat");
-      }
+    for (Class<?> type : List.of(Image.class, Sealed.class, Subtypes.class, Abstract.class)) {
+      assertThatIllegalArgumentException()
+          .as(type.getName())
+          .isThrownBy(() -> UnreadableClasses.check(type))
+          .withMessageContaining(type == Abstract.class ? "Vehicle" : "Seat");
     }
   }
 
@@ -121,12 +117,10 @@ class UnreadableClassesTest {
   @Test
   void acceptsAClassThatARestoreNeverCreates() throws IOException {
     record Halls(Hall hall) {}
-    for (Json json : JACKSONS) {
-      UnreadableClasses.check(Halls.class, json);
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      json.writeSnapshot(new Halls(new Hall()), out);
-      Halls restored = json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Halls.class);
-      assertThat(restored.hall.ticket.user()).isEqualTo("ann");
-    }
+    UnreadableClasses.check(Halls.class);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Json.writeSnapshot(new Halls(new Hall()), out);
+    Halls restored = Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Halls.class);
+    assertThat(restored.hall.ticket.user()).isEqualTo("ann");
   }
 }

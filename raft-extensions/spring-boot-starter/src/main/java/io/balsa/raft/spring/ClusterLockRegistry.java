@@ -13,7 +13,8 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  * <p>The registry keeps no lock objects. The owner of a lock is not stored in such an object, so a
  * new object for the same key can release the lock.
  */
-final class ClusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
+final class ClusterLockRegistry
+    implements ExpirableLockRegistry<Lock>, RenewableLockRegistry<Lock> {
   private static final Duration LONGEST_LIMIT = Duration.ofDays(365);
 
   private final Coordination coordination;
@@ -36,7 +37,7 @@ final class ClusterLockRegistry implements ExpirableLockRegistry, RenewableLockR
     renewLock(key, LONGEST_LIMIT);
   }
 
-  /** Implements the method that {@link RenewableLockRegistry} has since Spring Integration 7. */
+  @Override
   public void renewLock(Object key, Duration timeToLive) {
     Grant grant = coordination.lock(key.toString()).grantOfCurrentThread();
     if (!grant.setTimeLimit(timeToLive)) {

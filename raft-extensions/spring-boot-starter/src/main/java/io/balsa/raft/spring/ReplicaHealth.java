@@ -5,20 +5,18 @@ import static java.util.Objects.requireNonNull;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.status.NodeStatus.Check;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * The status and the details of the health indicator {@code balsa}, for each version of Spring
- * Boot.
+ * The status and the details of the health indicator {@code balsa}. Uses no type of the actuator,
+ * which is optional.
  *
  * <p>Spring Boot ignores the status {@code DEGRADED} in the overall health, which load balancers
  * use. Only an application that adds the indicator to its readiness gets {@code OUT_OF_SERVICE}.
@@ -58,9 +56,11 @@ final class ReplicaHealth {
     }
   }
 
-  /** Runs the check, and converts its status and details to a type of Spring Boot. */
-  <H> H report(BiFunction<String, Map<String, String>, H> converter) {
-    Check result = check.get();
-    return converter.apply(result.ok() ? "UP" : failureStatus, Map.of("reason", result.reason()));
+  Check check() {
+    return check.get();
+  }
+
+  String statusOf(Check result) {
+    return result.ok() ? "UP" : failureStatus;
   }
 }

@@ -169,7 +169,6 @@ class HealthTest {
                 "balsa.insecure=true",
                 "balsa.data=" + directory.resolve(id),
                 "server.port=0",
-                "management.endpoint.health.probes.enabled=true",
                 "management.endpoint.health.show-details=always")
             .properties(properties)
             .run();

@@ -185,7 +185,6 @@ class StarterTest {
         new SpringApplicationBuilder(Service.class)
             .properties(
                 "server.port=0",
-                "management.endpoint.health.probes.enabled=true",
                 "management.endpoints.web.exposure.include=*")
             .run();
   }
@@ -247,7 +246,7 @@ class StarterTest {
 
   @Test
   void givesLocksToSpringIntegration() throws Exception {
-    Lock lock = service.getBean(LockRegistry.class).obtain("printer");
+    Lock lock = service.getBean(ClusterLockRegistry.class).obtain("printer");
     lock.lock();
     try {
       assertThat(service.getBean(Coordination.class).lock("printer").tryAcquire()).isNull();

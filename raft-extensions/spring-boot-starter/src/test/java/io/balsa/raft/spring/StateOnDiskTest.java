@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import java.util.concurrent.locks.Lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +56,7 @@ class StateOnDiskTest {
 
   record UsesCoordination(Coordination coordination) {}
 
-  record UsesRegistry(LockRegistry registry) {}
+  record UsesRegistry(LockRegistry<Lock> registry) {}
 
   private static SpringApplicationBuilder service(Class<?>... beans) {
     return new SpringApplicationBuilder(beans).sources(Service.class).web(WebApplicationType.NONE);
@@ -64,7 +65,7 @@ class StateOnDiskTest {
   @Test
   void nodeServesCommands() {
     try (var service = service(OwnLocks.class).run()) {
-      RequestCodec<String, Void> codec = JsonCodec.of(String.class, Void.class); // with Jackson 2
+      RequestCodec<String, Void> codec = JsonCodec.of(String.class, Void.class);
       codec.send("add", service.getBean(RaftGroup.class)::propose).join();
       assertThat(service.getBean(LocksEndpoint.class).locks()).isEmpty();
       assertThat(service.getBean(MeterRegistry.class).find("balsa.raft.has.leader").gauge())

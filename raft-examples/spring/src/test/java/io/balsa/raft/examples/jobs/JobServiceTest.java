@@ -15,7 +15,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestClient;
 
-/** The starter needs no configuration in tests, also with Spring Boot 4. */
+/** The starter needs no configuration in tests. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @Tag("slow")
 class JobServiceTest {

@@ -14,7 +14,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/** Spring Integration 7 has a type parameter and a method that the starter's version lacks. */
+/** A service injects the starter's registry by its generic type. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @Tag("slow")
 class LockRegistryTest {

@@ -23,10 +23,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestClient;
 
-/**
- * Several replicas with Spring Boot 4, whose health indicators differ from those of the starter's
- * tests.
- */
+/** Several replicas of the service. */
 @Tag("slow")
 class ReplicatedServiceTest {
   @TempDir private Path directory;

@@ -29,10 +29,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster can have nodes with Jackson 2 and 3, which must agree on all values and bytes. */
-class JacksonVersionsTest {
-  private static final List<Json> JACKSONS = List.of(Jackson2.INSTANCE, Jackson3.INSTANCE);
-
+/** Records and annotated classes arrive unchanged, and come back from a snapshot. */
+class MappedTypesTest {
   public static final class Price {
     @JsonProperty String item = "tea";
     @JsonProperty long amount = 3;
@@ -47,12 +45,10 @@ class JacksonVersionsTest {
 
   @Test
   void readsThroughTheConstructorWithoutParameters() throws IOException {
-    assertAgree(new Price("tea", 5), "500 cents");
-    for (Json json : JACKSONS) {
-      var codec = JsonCodec.of(Price.class, Long.class, json);
-      assertThat(codec.decodeResult(codec.execute("Price {}".getBytes(UTF_8), p -> p.amount)))
-          .isEqualTo(3);
-    }
+    assertArrives(new Price("tea", 5), "500 cents");
+    var codec = JsonCodec.of(Price.class, Long.class);
+    assertThat(codec.decodeResult(codec.execute("Price {}".getBytes(UTF_8), p -> p.amount)))
+        .isEqualTo(3);
   }
 
   static final class Extensible {
@@ -62,8 +58,8 @@ class JacksonVersionsTest {
   }
 
   @Test
-  void agreeOnAnyGetters() throws IOException {
-    assertAgree(new Extensible(), "any getter");
+  void keepsAnyGetters() throws IOException {
+    assertArrives(new Extensible(), "any getter");
   }
 
   static final class Item {
@@ -74,13 +70,12 @@ class JacksonVersionsTest {
   @Test
   void fieldsInAnArrayKeepTheirStoredPositions() throws IOException {
     record Row(@JsonFormat(shape = JsonFormat.Shape.ARRAY) Item price) {}
-    assertThat(Jackson2.INSTANCE.write(new Row(new Item()))).isEqualTo("{\"price\":[\"tea\",3]}");
-    assertThat(Jackson3.INSTANCE.write(new Row(new Item()))).isEqualTo("{\"price\":[3,\"tea\"]}");
+    assertThat(Json.write(new Row(new Item()))).isEqualTo("{\"price\":[3,\"tea\"]}");
   }
 
   /** Try other types with {@code -Dseed=N}. */
   @Test
-  void agreeOnGeneratedTypes(@TempDir Path directory) throws Exception {
+  void keepsGeneratedTypes(@TempDir Path directory) throws Exception {
     long seed = Long.getLong("seed", 1);
     Generator generator = new Generator(new Random(seed));
     Path source = Files.writeString(directory.resolve("Types.java"), generator.source(60));
@@ -94,34 +89,24 @@ class JacksonVersionsTest {
       Object[] values = (Object[]) loader.loadClass("Types").getField("VALUES").get(null);
       assertThat(values).hasSize(60);
       for (int i = 0; i < values.length; i++) {
-        assertAgree(values[i], "seed " + seed + ": " + generator.declarations.get(i));
+        assertArrives(values[i], "seed " + seed + ": " + generator.declarations.get(i));
       }
     }
   }
 
   @SuppressWarnings("unchecked")
-  private static <T> void assertAgree(T value, String description) throws IOException {
+  private static <T> void assertArrives(T value, String description) throws IOException {
     Class<T> type = (Class<T>) value.getClass();
-    byte[] expected = JsonCodec.of(type, type, Jackson3.INSTANCE).encode(value);
-    for (Json json : JACKSONS) {
-      RequestCodec<T, T> codec = JsonCodec.of(type, type, json);
-      assertThat(codec.encode(value))
-          .asString(UTF_8)
-          .as(description)
-          .isEqualTo(new String(expected, UTF_8));
-      codec.checkKnown(expected);
-      List<T> copies = new ArrayList<>();
-      copies.add(
-          codec.send(value, bytes -> completedFuture(codec.execute(bytes, same -> same))).join());
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      UnreadableClasses.check(type, json);
-      json.writeSnapshot(value, out);
-      for (Json reader : JACKSONS) {
-        copies.add(reader.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type));
-      }
-      for (T copy : copies) {
-        assertThat(copy).as(description).usingRecursiveComparison().isEqualTo(value);
-      }
+    RequestCodec<T, T> codec = JsonCodec.of(type, type);
+    codec.checkKnown(codec.encode(value));
+    T result =
+        codec.send(value, bytes -> completedFuture(codec.execute(bytes, same -> same))).join();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    UnreadableClasses.check(type);
+    Json.writeSnapshot(value, out);
+    T restored = Json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type);
+    for (T copy : List.of(result, restored)) {
+      assertThat(copy).as(description).usingRecursiveComparison().isEqualTo(value);
     }
   }
 
