@@ -33,6 +33,23 @@ jobs:
           name: mutants-${{ matrix.shard }}
           path: raft-tests/integration/target/mutants/*.txt
 
+  # Balsa brings the Jackson of Spring Boot, but a service may choose a later one.
+  latest-jackson:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: >-
+          ./mvnw -B -ntp -U -pl :raft-jackson -am test '-Djackson.version=[3.1,3.99)'
+          '-Dtest=io.balsa.raft.jackson.*Test' -Dsurefire.failIfNoSpecifiedTests=false
+
   two-builds:
     runs-on: ubuntu-latest
     timeout-minutes: 45

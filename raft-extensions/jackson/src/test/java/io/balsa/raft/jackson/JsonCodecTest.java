@@ -110,9 +110,9 @@ class JsonCodecTest {
     assertThat(echo(text(new Clear()))).isEqualTo(new Clear());
   }
 
-  /** Before Java 19, {@code toString} printed 1.23456792E8 and 1.9999999999999998E23. */
+  /** An algorithm that does not find the shortest digits prints 1.9999999999999998E23. */
   @Test
-  void digitsDoNotDependOnTheJdk() throws IOException {
+  void writesTheShortestDigits() throws IOException {
     record Usage(
         float bytes,
         double[] totals,
@@ -133,6 +133,24 @@ class JsonCodecTest {
             """
             {"bytes":1.2345679E8,"totals":[2.0E23],"mean":2.0E23,\
             "byFloat":{"1.2345679E8":2.0E23},"byDouble":{"2.0E23":1.2345679E8}}\
+            """);
+  }
+
+  /** The fast writer of Jackson 3.3 prints 5.0E-324 and 1.0E-45. */
+  @Test
+  void digitsDoNotDependOnJackson() throws IOException {
+    record Peak(double highest, float lowest, Map<Float, Double> byFloat, Map<Double, Float> byDouble) {}
+    double tiny = Double.MIN_VALUE;
+    float small = Float.MIN_VALUE;
+    Peak peak = new Peak(tiny, small, Map.of(small, tiny), Map.of(tiny, small));
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    JsonCodec.snapshot(peak).writeTo(snapshot);
+    assertThat(Json.write(peak))
+        .isEqualTo(snapshot.toString(UTF_8))
+        .isEqualTo(
+            """
+            {"highest":4.9E-324,"lowest":1.4E-45,\
+            "byFloat":{"1.4E-45":4.9E-324},"byDouble":{"4.9E-324":1.4E-45}}\
             """);
   }
 
