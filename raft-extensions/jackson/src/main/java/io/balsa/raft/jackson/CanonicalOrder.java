@@ -37,8 +37,8 @@ final class CanonicalOrder {
     return natural != 0
         ? natural
         : texts
-            .computeIfAbsent(first, Json::write)
-            .compareTo(texts.computeIfAbsent(second, Json::write));
+            .computeIfAbsent(first, Json::writeSorted)
+            .compareTo(texts.computeIfAbsent(second, Json::writeSorted));
   }
 
   private static Class<?> classOf(Object value) {

@@ -7,15 +7,11 @@ import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import io.balsa.raft.InvalidInputException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,11 +65,10 @@ final class ChangedValues {
 
   /** Throws an {@link InvalidInputException} that names the first field that differs. */
   static void check(Object sent, Object copy) {
-    new ChangedValues().compare(sent, copy, Object.class, null);
+    new ChangedValues().compare(sent, copy, null);
   }
 
-  private void compare(
-      @Nullable Object sent, @Nullable Object copy, Type declared, @Nullable Field place) {
+  private void compare(@Nullable Object sent, @Nullable Object copy, @Nullable Field place) {
     if (sent == null || copy == null) {
       require(
           sent == null && (copy == null || EMPTY.contains(copy)),
@@ -82,56 +77,43 @@ final class ChangedValues {
     } else if (sent instanceof String) {
       require(sent.equals(copy), place, "the text has half a surrogate pair, or is converted");
     } else if (sent instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
-      compareOrder(sent, copy, declared, place);
+      checkComparator(sent, copy, place);
       require(map.size() == other.size(), place, "keys are lost");
       map.forEach((key, value) -> {
         require(other.containsKey(key), place, "a key changes, or has half a surrogate pair");
-        compare(value, other.get(key), argument(declared, 1), place);
+        compare(value, other.get(key), place);
       });
     } else if (sent instanceof Collection<?> items && copy instanceof Collection<?> other) {
-      compareOrder(sent, copy, declared, place);
+      checkComparator(sent, copy, place);
       require(items.size() == other.size(), place, "elements are lost");
       if (!(sent instanceof Set || copy instanceof Set)) {
         Iterator<?> others = other.iterator();
-        items.forEach(item -> compare(item, others.next(), argument(declared, 0), place));
+        items.forEach(item -> compare(item, others.next(), place));
       } else if (!copy.equals(sent)) { // sorting pairs the elements that lack equals
-        compare(CanonicalOrder.sorted(sent), CanonicalOrder.sorted(copy), List.class, place);
+        compare(CanonicalOrder.sorted(sent), CanonicalOrder.sorted(copy), place);
       }
     } else if (sent instanceof Optional<?> value && copy instanceof Optional<?> other) {
-      compare(value.orElse(null), other.orElse(null), argument(declared, 0), place);
+      compare(value.orElse(null), other.orElse(null), place);
     } else if (sent instanceof Object[] items && copy instanceof Object[] other) {
-      compare(Arrays.asList(items), Arrays.asList(other), Object.class, place);
+      compare(Arrays.asList(items), Arrays.asList(other), place);
     } else if (sent instanceof Record || !Objects.deepEquals(sent, copy)) {
       require(sent.getClass() == copy.getClass(), place, "it is read as another class");
       require(!isJdkValue(sent), place, "its JSON is not exact");
       if (sent instanceof Record || copies.put(sent, copy) != copy) {
         for (Field field : FIELDS.get(sent.getClass())) {
-          compare(get(field, sent), get(field, copy), field.getGenericType(), field);
+          compare(get(field, sent), get(field, copy), field);
         }
       }
     }
   }
 
-  /** An order counts only if the type promises one: a {@code Map} may arrive sorted. */
-  private void compareOrder(Object sent, Object copy, Type declared, @Nullable Field place) {
-    Type type = declared instanceof ParameterizedType generic ? generic.getRawType() : declared;
-    if (type == LinkedHashSet.class || type == LinkedHashMap.class) {
-      Iterator<?> sorted = keys(CanonicalOrder.sorted(sent)).iterator();
-      require(
-          keys(sent).stream().allMatch(key -> key == sorted.next()),
-          place,
-          "it is sorted, so use a list");
-    }
+  private static void checkComparator(Object sent, Object copy, @Nullable Field place) {
     Object natural = Comparator.naturalOrder();
     Object own = comparator(sent);
     require(
         own == null || own == natural || comparator(copy) != natural,
         place,
         "JSON has no comparator");
-  }
-
-  private static Collection<?> keys(Object container) {
-    return container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
   }
 
   /** Returns null for a container that does not sort. */
@@ -145,13 +127,6 @@ final class ChangedValues {
     return container instanceof PriorityQueue<?> queue
         ? Objects.requireNonNullElse(queue.comparator(), natural)
         : null;
-  }
-
-  private static Type argument(Type type, int index) {
-    return type instanceof ParameterizedType generic
-            && index < generic.getActualTypeArguments().length
-        ? generic.getActualTypeArguments()[index]
-        : Object.class;
   }
 
   /** Returns whether {@code deepEquals} has the last word, which it has not for a mutex. */

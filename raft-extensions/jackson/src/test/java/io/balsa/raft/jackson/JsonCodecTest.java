@@ -139,7 +139,8 @@ class JsonCodecTest {
   /** The fast writer of Jackson 3.3 prints 5.0E-324 and 1.0E-45. */
   @Test
   void digitsDoNotDependOnJackson() throws IOException {
-    record Peak(double highest, float lowest, Map<Float, Double> byFloat, Map<Double, Float> byDouble) {}
+    record Peak(
+        double highest, float lowest, Map<Float, Double> byFloat, Map<Double, Float> byDouble) {}
     double tiny = Double.MIN_VALUE;
     float small = Float.MIN_VALUE;
     Peak peak = new Peak(tiny, small, Map.of(small, tiny), Map.of(tiny, small));

@@ -37,7 +37,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -152,19 +151,14 @@ class RequestChecksTest {
   }
 
   @Test
-  void refusesALostOrderOnlyIfTheTypePromisesIt() {
-    record Steps(List<LinkedHashSet<String>> steps) {}
-    record Headers(LinkedHashMap<String, Integer> headers) {}
+  void refusesALostComparatorOnlyIfTheTypePromisesIt() {
     record Ranking(TreeMap<String, Integer> scores) {}
     record Unordered(Set<String> steps, Map<String, Integer> scores) {}
     LinkedHashSet<String> steps = new LinkedHashSet<>(List.of("b", "a"));
     TreeMap<String, Integer> reversed = new TreeMap<>(Comparator.reverseOrder());
     reversed.putAll(Map.of("a", 1, "b", 2));
-    assertRefused(new Steps(List.of(steps)), "Steps.steps");
-    assertRefused(new Headers(new LinkedHashMap<>(reversed)), "Headers.headers");
     assertRefused(new Ranking(reversed), "Ranking.scores");
     assertExecuted(new Unordered(steps, reversed));
-    assertExecuted(new Steps(List.of(new LinkedHashSet<>(List.of("a", "b")))));
     assertExecuted(new Ranking(new TreeMap<>(Comparator.naturalOrder())));
   }
 
