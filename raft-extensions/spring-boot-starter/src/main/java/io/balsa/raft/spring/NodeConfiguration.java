@@ -59,6 +59,7 @@ class NodeConfiguration {
       builder.decorate(locks::combinedWith);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    UnusedBeans.report(context, properties);
     return NodeProcess.start(properties, context, cluster, builder);
   }
 

@@ -19,7 +19,8 @@ public interface NodeCustomizer {
   /**
    * Changes the node's settings before it starts.
    *
-   * @param node the builder. The starter sets its members, storage and transport afterwards
+   * @param node the builder. The starter sets its members, storage and transport afterwards. Leave
+   *     the name of the group alone, because clients and joining nodes ask for {@code default}
    */
   void customize(RaftNode.Builder<?> node);
 }

@@ -3,15 +3,21 @@ package io.balsa.raft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Principal;
+import io.balsa.raft.transport.netty.Authorizer;
+import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +56,22 @@ class SslBundleTest {
     @Bean
     IdentityMapper identities() {
       return (certificate, cluster) -> new Principal.Node(cluster, new NodeId("orders-1"));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class ServiceWithAuthorizer extends Service {
+    @Bean
+    Authorizer rules() {
+      return (principal, action, group) ->
+          switch (principal) {
+            case Principal.Node node ->
+                !node.id().value().equals("orders-9")
+                    && Authorizer.DEFAULT.permits(node, action, group);
+            case Principal.Client client ->
+                action == Action.CLIENT_READ || client.name().equals("shop.example.com");
+            case Principal.Anonymous _ -> false;
+          };
     }
   }
 
@@ -95,6 +117,53 @@ class SslBundleTest {
           .updateBundle("company", SslBundle.of(new PemSslStoreBundle(null, next)));
       X509TrustManager trust = (X509TrustManager) tls.trustManagers().get()[0];
       assertThat(trust.getAcceptedIssuers()[0].getSubjectX500Principal()).hasToString("CN=next");
+    }
+  }
+
+  @Test
+  void usesTheAuthorizerOfTheService() throws IOException {
+    String clients = CLIENTS + ",reports.example.com";
+    try (var node = start(ServiceWithAuthorizer.class, "orders-1", trustStore, NODES, clients);
+        var shop = start(Service.class, "shop", trustStore, NODES, clients);
+        var reports = start(Service.class, "reports", trustStore, NODES, clients)) {
+      shop.getBean(Coordination.class).map("prices").put("tea", "3").join();
+      var prices = reports.getBean(Coordination.class).map("prices");
+      assertThatThrownBy(prices.put("tea", "0")::join)
+          .hasCauseInstanceOf(NotExecutedException.class);
+      assertThat(prices.localCopy().join()).containsEntry("tea", "3");
+      assertThat(node.getBean(Coordination.class).map("prices").localCopy().join())
+          .containsEntry("tea", "3");
+    }
+  }
+
+  @Test
+  void administratorsAndJoiningNodesKeepTheirRightsBesideAnAuthorizer() throws IOException {
+    String ops = "balsa.tls.administrators=ops.example.com";
+    try (var node = start(ServiceWithAuthorizer.class, "orders-1", trustStore, NODES, ops)) {
+      Authorizer rules =
+          ConnectionSecurity.of(node.getBean(BalsaProperties.class), node).authorizer();
+      assertThat(rights(rules, new Principal.Client("orders", "ops.example.com")))
+          .isEqualTo(EnumSet.complementOf(EnumSet.of(Action.PEER)));
+      assertThat(rights(rules, new Principal.Client("orders", "reports.example.com")))
+          .containsExactly(Action.CLIENT_READ);
+      assertThat(rights(rules, new Principal.Node("orders", new NodeId("orders-2"))))
+          .contains(Action.PEER, Action.MONITOR, Action.MEMBERSHIP);
+      assertThat(rights(rules, new Principal.Node("orders", new NodeId("orders-9")))).isEmpty();
+    }
+  }
+
+  private static Set<Action> rights(Authorizer rules, Principal principal) {
+    Set<Action> rights = EnumSet.allOf(Action.class);
+    rights.removeIf(action -> !rules.permits(principal, action, "default"));
+    return rights;
+  }
+
+  @Test
+  void refusesNamesThatTheMapperOfTheServiceWouldOverride() {
+    for (String names : List.of(NODES, CLIENTS)) {
+      assertThatThrownBy(
+              () -> start(ServiceWithMapper.class, "orders-1", trustStore, names).close())
+          .hasMessageContaining("IdentityMapper");
     }
   }
 
