@@ -3,8 +3,10 @@ package io.balsa.raft.spring;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
+import java.io.IOException;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -12,6 +14,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
@@ -48,8 +51,9 @@ class NodeConfiguration {
       CoordinationState locks,
       ObjectProvider<StateMachine> stateMachines,
       ObjectProvider<NodeCustomizer> customizers) {
-    ClusterMembers cluster = ClusterMembers.of(properties);
-    if (cluster.nodes().isEmpty()) {
+    boolean isTraining = TrainingRun.isActive();
+    ClusterMembers cluster = isTraining ? ClusterMembers.TRAINING : ClusterMembers.of(properties);
+    if (cluster.nodes().isEmpty() && !isTraining) {
       DevelopmentMode.checkAllowed(context);
     }
     StateMachine stateMachine = stateMachine(stateMachines, locks);
@@ -92,11 +96,14 @@ class NodeConfiguration {
    * Fails the injection of a {@link RaftGroup} if the application has no state machine. No node
    * could apply its commands, so the first one would suspend them all.
    */
-  @Bean
+  @Bean(destroyMethod = "")
   @Lazy
   @Primary
   @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
-  RaftGroup groupWithoutStateMachine() {
+  RaftGroup groupWithoutStateMachine(NodeProcess process) {
+    if (TrainingRun.isActive()) {
+      return process.node(); // in production, the application may be a client
+    }
     throw new IllegalStateException(
         "the application injects a RaftGroup, but has no bean of the type StateMachine: define your state machine as a bean, for example with @Component");
   }
@@ -106,6 +113,16 @@ class NodeConfiguration {
   @ConditionalOnMissingBean(RaftNode.class)
   RaftNode<?> raftNode(NodeProcess process) {
     return process.node();
+  }
+
+  /** For an application that is a client in production. It reaches only the node of this run. */
+  @Bean
+  @Lazy
+  @Fallback
+  @Conditional(TrainingRun.class)
+  @ConditionalOnMissingBean
+  RaftClient trainingClient(NodeProcess process) throws IOException {
+    return RaftClient.builder(process.address()).insecure().open();
   }
 
   /** Lazy, so that a state on disk fails only an application that injects this bean. */

@@ -29,7 +29,7 @@ abstract sealed class ProcessRole extends SpringBootCondition {
     this.isClient = isClient;
   }
 
-  /** Matches on the members, and in development. */
+  /** Matches on the members, in development, and in a training run. */
   static final class Node extends ProcessRole {
     Node() {
       super(false);
@@ -45,7 +45,11 @@ abstract sealed class ProcessRole extends SpringBootCondition {
 
   @Override
   public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata type) {
-    ClusterMembers cluster = ClusterMembers.of(bind(context.getEnvironment()));
+    BalsaProperties properties = bind(context.getEnvironment());
+    if (TrainingRun.isActive()) {
+      return new ConditionOutcome(!isClient, "a training run has a node without a cluster");
+    }
+    ClusterMembers cluster = ClusterMembers.of(properties);
     String reason =
         "this process, %s, is %s balsa.members %s"
             .formatted(cluster.id(), cluster.isClient() ? "not in" : "a node of", cluster.nodes());

@@ -183,9 +183,7 @@ class StarterTest {
   static void start() {
     service =
         new SpringApplicationBuilder(Service.class)
-            .properties(
-                "server.port=0",
-                "management.endpoints.web.exposure.include=*")
+            .properties("server.port=0", "management.endpoints.web.exposure.include=*")
             .run();
   }
 

@@ -33,4 +33,30 @@ class PackagedServiceIT {
       service.destroyForcibly().waitFor();
     }
   }
+
+  @Test
+  void trainingRunNeedsNoPropertiesAndLeavesOnlyTheCache(
+      @TempDir Path image, @TempDir Path temporary) throws Exception {
+    Path log = temporary.resolve("log");
+    Process service =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:AOTCacheOutput=jobs.aot",
+                "-Dspring.context.exit=onRefresh",
+                "-Djava.io.tmpdir=" + temporary,
+                "-jar",
+                Path.of("target/jobs.jar").toAbsolutePath().toString())
+            .directory(image.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      int exitCode = service.waitFor();
+      assertThat(exitCode).as(Files.readString(log)).isZero();
+      assertThat(image.toFile().list()).containsExactly("jobs.aot");
+      assertThat(temporary).isDirectoryNotContaining("glob:**/balsa*");
+    } finally {
+      service.destroyForcibly().waitFor();
+    }
+  }
 }
