@@ -1,12 +1,14 @@
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import com.google.protobuf.Int64Value;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.jackson.JsonCodec;
 import io.balsa.raft.micrometer.RaftMetrics;
+import io.balsa.raft.protobuf.ProtobufCodec;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryCluster;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -72,5 +74,11 @@ class BundleTest {
   @Test
   void codecFindsJackson() {
     assertArrayEquals("Long 7".getBytes(), JsonCodec.of(Long.class, Void.class).encode(7L));
+  }
+
+  @Test
+  void codecFindsProtobuf() {
+    Int64Value seven = Int64Value.of(7);
+    assertArrayEquals(seven.toByteArray(), ProtobufCodec.of(seven, seven).encode(seven));
   }
 }

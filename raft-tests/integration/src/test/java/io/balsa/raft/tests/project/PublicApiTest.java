@@ -35,7 +35,10 @@ class PublicApiTest {
   private static final List<String> UNSTABLE_PACKAGES =
       List.of("io.balsa.raft.core", "io.balsa.raft.core.log", "io.balsa.raft.testkit.disk");
 
-  /** The libraries whose types may be in signatures. Netty, protobuf and Jackson are not. */
+  /**
+   * The libraries whose types may be in signatures. Netty and Jackson are not, and protobuf is only
+   * in its codec.
+   */
   private static final Pattern LIBRARIES =
       Pattern.compile("(javax?|io\\.micrometer|org\\.(slf4j|junit|springframework))\\..*");
 
@@ -89,7 +92,9 @@ class PublicApiTest {
   /** A member that leads from one of our modules into another must be marked itself. */
   @Test
   void onlyUnstableMembersMentionInternalTypes() {
-    assertThat(mentions().filter(m -> !m.isMarked() && isInternal(m.type()))).isEmpty();
+    assertThat(
+            mentions().filter(m -> !m.isMarked() && isInternal(m.type()) && !isOfProtobufCodec(m)))
+        .isEmpty();
   }
 
   @Test
@@ -171,6 +176,11 @@ class PublicApiTest {
             .toList();
     List<String> required = supertype.getAllMethods().stream().map(JavaMethod::getName).toList();
     return supertype.isInterface() && !required.isEmpty() && marked.containsAll(required);
+  }
+
+  private static boolean isOfProtobufCodec(Mention mention) {
+    return mention.owner().getPackageName().equals("io.balsa.raft.protobuf")
+        && mention.type().getPackageName().equals("com.google.protobuf");
   }
 
   private static boolean isInternal(JavaClass type) {
