@@ -101,7 +101,7 @@ class FailStopTest {
     return Stream.of(
         new ExceptionInInitializerError(),
         new StackOverflowError(),
-        new InternalError("as JDK 17 throws on a machine without fonts"),
+        new InternalError(),
         new Error());
   }
 

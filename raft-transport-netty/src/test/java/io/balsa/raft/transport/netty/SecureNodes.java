@@ -87,7 +87,7 @@ public final class SecureNodes {
   }
 
   /** Uses the files without checking them. */
-  static SSLContext context(KeyDirectory keys) throws IOException {
+  public static SSLContext context(KeyDirectory keys) throws IOException {
     try {
       KeyStore own = KeyStore.getInstance("PKCS12");
       own.load(null, null);

@@ -16,7 +16,7 @@ final class ConnectionErrors {
   /** Returns whether the other side has closed the connection or has disappeared. */
   static boolean isDisconnect(Throwable failure) {
     if (failure instanceof SSLException) { // the JDK cannot read the alert that cancels a handshake
-      return Wire.rootMessage(failure).startsWith("Insufficient buffer remaining for AEAD");
+      return Wire.rootMessage(failure).contains("Unexpected plaintext alert");
     }
     // This text comes from the JDK. Those of the operating system depend on the locale.
     return failure instanceof ClosedChannelException
@@ -38,7 +38,7 @@ final class ConnectionErrors {
     }
     if (cause instanceof SSLException) {
       String reason = Wire.printable(Wire.rootMessage(cause));
-      if (reason.equals("Empty client certificate chain")) {
+      if (reason.endsWith("Empty client certificate chain")) {
         return "TLS handshake failed: the other side has no certificate of an authority that this process trusts";
       }
       boolean isRefused = reason.matches(".*fatal alert.*certificate.*");
