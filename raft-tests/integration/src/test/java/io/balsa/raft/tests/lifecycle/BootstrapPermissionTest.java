@@ -300,9 +300,29 @@ class BootstrapPermissionTest {
   }
 
   @Test
-  void newNameNeedsNoDate() throws Exception {
-    try (RaftHost<Rows> host = host(TestStorage.newDisk().resolve("h1")).start()) {
-      Await.result(host.createGroupWithNewName("tenant", List.of(member("h1"))).ready());
+  void newNameGivesAHostOnAWrongPathNoData() throws Exception {
+    Path wrongPath = TestStorage.newDisk().resolve("h1");
+    List<String> members = List.of(member("h1"));
+    for (String tenant : List.of("ann", "bob")) {
+      try (RaftHost<Rows> host = host(wrongPath).bootstrapUntil(EXPIRED).start()) {
+        assertThatThrownBy(() -> host.createGroup("orders", members))
+            .hasMessageContaining("has no data");
+        assertThatThrownBy(() -> host.createGroupWithNewName(tenant, members))
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessageContaining("has no data");
+      }
+    }
+  }
+
+  @Test
+  void newNameNeedsNoDateOnAHostWithData() throws Exception {
+    Path directory = TestStorage.newDisk().resolve("h1");
+    List<String> members = List.of(member("h1"));
+    try (RaftHost<Rows> host = host(directory).bootstrapUntil(LocalDate.MAX).start()) {
+      Await.result(host.createGroupWithNewName("ann", members).ready());
+    }
+    try (RaftHost<Rows> host = host(directory).bootstrapUntil(EXPIRED).start()) {
+      Await.result(host.createGroupWithNewName("bob", members).ready());
     }
   }
 }
