@@ -3,6 +3,9 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.fakes.Spin;
+import io.balsa.raft.internal.support.ApplicationFuture;
+import io.balsa.raft.internal.support.IsolatedFuture;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -10,6 +13,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderTaskTest {
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -120,5 +125,93 @@ class LeaderTaskTest {
     new LeaderTask(term -> seen.complete(local.get())).leadershipGained(1);
     local.remove();
     assertThat(seen.join()).isNull();
+  }
+
+  private static CompletableFuture<String> request() {
+    return new ApplicationFuture<>(ApplicationFuture.DIRECT_EXECUTOR);
+  }
+
+  /** Lets the node lead until the task has begun. */
+  private LeaderTask leadBriefly(LeaderTask.Task task) throws InterruptedException {
+    LeaderTask listener =
+        new LeaderTask(term -> {
+          events.add("begin");
+          try {
+            task.run(term);
+          } finally {
+            events.add("end");
+          }
+        });
+    listener.leadershipGained(1);
+    assertThat(next()).isEqualTo("begin");
+    listener.leadershipLost(1);
+    return listener;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void loopThatCatchesTheExceptionOfJoinEnds(boolean clearsInterrupt) throws Exception {
+    CompletableFuture<String> request = request();
+    LeaderTask listener =
+        leadBriefly(_ -> {
+          while (true) {
+            try {
+              events.add(request.thenApply(String::strip).join());
+            } catch (RuntimeException e) {
+              events.add(e.getCause().getClass().getSimpleName());
+              if (clearsInterrupt) {
+                Thread.interrupted();
+              }
+            }
+          }
+        });
+    assertThat(next()).isEqualTo("InterruptedException");
+    assertThat(next()).isEqualTo("end");
+    Spin.until("the run has ended", () -> !listener.isStopping());
+    assertThat(request).as("the request may still run").isNotDone();
+  }
+
+  @Test
+  void loopThatCatchesErrorsGetsNoMoreResults() throws Exception {
+    leadBriefly(_ -> {
+      for (int i = 0; i < 3; i++) {
+        try {
+          events.add(request().join());
+        } catch (Throwable e) {
+          events.add(e instanceof Error ? "error" : "exception");
+        }
+      }
+    });
+    assertThat(List.of(next(), next(), next(), next()))
+        .containsExactly("exception", "error", "error", "end");
+  }
+
+  /** For example, the task creates a group, whose log waits for an fsync on this thread. */
+  @Test
+  void libraryKeepsWaitingAfterTheLeadership() throws Exception {
+    CompletableFuture<String> fsync = new IsolatedFuture<>();
+    leadBriefly(_ -> {
+      Spin.until("the interrupt arrives", Thread.currentThread()::isInterrupted);
+      events.add("interrupted");
+      events.add(fsync.join());
+    });
+    assertThat(next()).isEqualTo("interrupted");
+    Spin.until("the task waits", () -> fsync.getNumberOfDependents() > 0 || !events.isEmpty());
+    fsync.complete("durable");
+    assertThat(next()).isEqualTo("durable");
+  }
+
+  @Test
+  void joinOfALeaderIgnoresOtherInterrupts() throws Exception {
+    CompletableFuture<String> request = request();
+    new LeaderTask(
+            _ -> {
+              Thread.currentThread().interrupt();
+              events.add(request.join() + " " + Thread.interrupted());
+            })
+        .leadershipGained(1);
+    Spin.until("the task waits", () -> request.getNumberOfDependents() > 1);
+    request.complete("result");
+    assertThat(next()).isEqualTo("result true");
   }
 }

@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 public class IsolatedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+  /**
+   * Bound while a thread runs a task that must not wait any more after its end. The action throws
+   * from then on, and an interrupt announces that.
+   */
+  public static final ScopedValue<Runnable> TASK_CHECK = ScopedValue.newInstance();
+
   /** Creates an incomplete future. */
   public IsolatedFuture() {}
 
@@ -63,8 +69,34 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
 
   @Override
   public T join() {
-    awaitUninterruptibly(this, Long.MAX_VALUE);
+    boolean wasInterrupted = false;
+    try {
+      while (!isDone()) {
+        beforeJoin();
+        try {
+          await(this, Long.MAX_VALUE);
+        } catch (InterruptedException _) {
+          wasInterrupted = true;
+        }
+      }
+    } finally {
+      Interrupts.restore(wasInterrupted);
+    }
     return super.join();
+  }
+
+  /**
+   * Runs before {@link #join} waits, and after each interrupt. A future for the application calls
+   * {@link #checkTask} here. The library's own waits, for example for an fsync, must never end
+   * early.
+   */
+  protected void beforeJoin() {}
+
+  /** Throws if the current thread runs a task that has to end: see {@link #TASK_CHECK}. */
+  protected static void checkTask() {
+    if (TASK_CHECK.isBound()) {
+      TASK_CHECK.get().run();
+    }
   }
 
   /**

@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxTest {
   sealed interface Command {}
@@ -73,8 +74,21 @@ class OutboxTest {
 
   // docs/guides/listeners.md ends
 
-  @Test
-  void formerLeaderSendsNoMail() {
+  private static void sendMailsWithJoin(RaftNode<Shop> node, Consumer<Mail> mailer) {
+    while (true) {
+      try {
+        Mail mail = node.readWhen("outbox", shop -> shop.outbox.peek()).join();
+        mailer.accept(mail);
+        Shop.CODEC.send(new Sent(mail.id()), node::propose).join();
+      } catch (RuntimeException _) {
+        // tries again, as after a timeout
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void formerLeaderSendsNoMail(boolean joins) {
     Set<Long> runningTerms = ConcurrentHashMap.newKeySet();
     List<Mail> sent = new CopyOnWriteArrayList<>();
     try (var cluster = MemoryCluster.start(Shop::new)) {
@@ -83,7 +97,11 @@ class OutboxTest {
             new LeaderTask(term -> {
               runningTerms.add(term);
               try {
-                sendMails(node, sent::add);
+                if (joins) {
+                  sendMailsWithJoin(node, sent::add);
+                } else {
+                  sendMails(node, sent::add);
+                }
               } finally {
                 runningTerms.remove(term);
               }
