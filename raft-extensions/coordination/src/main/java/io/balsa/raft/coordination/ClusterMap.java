@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A process's writes to maps and counters run in the order of their calls, with any {@link
  * Lifetime}. A write that begins while the process holds a lock takes effect before the next holder
  * gets the lock, or never, so a release waits for the earlier writes. A write that begins after the
- * loss fails with a {@link GrantLostException} if its thread is the one of {@link ClusterLock#run},
- * {@link Election#whenElected} or {@link ClusterLock#asLock}. On other threads, and against a
- * {@linkplain Coordination#revoke revocation}, use {@link MapUpdate#ifHeld}.
+ * loss fails with a {@link GrantLostException} on the thread that has acquired the {@link Grant} or
+ * runs its task. On other threads, and against a {@linkplain Coordination#revoke revocation}, use
+ * {@link MapUpdate#ifHeld}.
  *
  * <p>To that end, all writes of a process that holds a lock or an election use the session of its
  * locks. They fail if that session ends, perhaps with a {@link io.balsa.raft.SessionLostException},

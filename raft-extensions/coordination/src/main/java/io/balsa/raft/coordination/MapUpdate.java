@@ -122,9 +122,6 @@ public final class MapUpdate {
    * its lock at that moment, so not after it was closed, lost or revoked. After several calls, the
    * update needs all of the grants.
    *
-   * <p>Such an update has at most 256 KiB. A cluster refuses it with a {@link
-   * io.balsa.raft.NotExecutedException} until all its members have a release that knows it.
-   *
    * @param grant a grant of the same {@link Coordination}. Without it, the future of {@link
    *     #execute} fails with a {@link GrantLostException}, and nothing has changed.
    * @return this

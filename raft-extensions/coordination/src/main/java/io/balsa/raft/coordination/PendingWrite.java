@@ -3,7 +3,6 @@ package io.balsa.raft.coordination;
 import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
@@ -34,6 +33,7 @@ final class PendingWrite {
   /** The grants without which the write must not begin. */
   private final List<Grant> grants;
 
+  private final AcquiredGrants acquired;
   private final boolean endsWithProcess;
 
   /** Whether to write the entries of the process again after the loss of their session. */
@@ -48,6 +48,7 @@ final class PendingWrite {
   PendingWrite(RequestSender sender, CoordinationCommand command, List<Grant> conditions) {
     this.sender = sender;
     this.command = CoordinationCommand.CODEC.encode(command);
+    acquired = sender.threadGrants().acquired();
     List<Grant> ofThread = sender.threadGrants().unclosed();
     grants =
         conditions.isEmpty()
@@ -58,13 +59,8 @@ final class PendingWrite {
     endsWithProcess = changes != null && changes.endsWithProcess();
     isRestorable =
         endsWithProcess && conditions.isEmpty()
-            ? restorability(ofThread, sender.threadGrants().acquired())
+            ? restorability(ofThread, acquired.valid())
             : () -> false;
-    if (command instanceof IfHeld && this.command.length > IfHeld.MAX_BYTES) {
-      throw new InvalidInputException(
-          "an update with ifHeld must have at most %d bytes: %d"
-              .formatted(IfHeld.MAX_BYTES, this.command.length));
-    }
   }
 
   /** The key of an entry that was written for a lock may belong to the next holder by then. */
@@ -88,7 +84,13 @@ final class PendingWrite {
     if (session == null && latest != null && latest.hasGrants()) {
       session = latest;
     }
-    return null;
+    // Last, because a grant that has ended before the choice of the session is no longer counted.
+    Grant lost = acquired.findRefusing();
+    return lost == null
+        ? null
+        : new GrantLostException(
+            "this thread has acquired %s, which is lost. Close the grant before further writes"
+                .formatted(lost));
   }
 
   boolean isOfHolder() {

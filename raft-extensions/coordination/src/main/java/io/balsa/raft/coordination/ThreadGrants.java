@@ -1,8 +1,6 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.internal.support.Text;
-import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,36 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The grants that belong to a thread: those of its running tasks, and those that it owns through
- * {@link ClusterLock#asLock}. Other grants can pass from thread to thread, so their loss refuses no
- * write.
+ * {@link ClusterLock#asLock}. Other grants can pass from thread to thread: see {@link
+ * AcquiredGrants}.
  */
 final class ThreadGrants {
-  /** All grants of a session are lost together, so a few stand for all. */
-  private static final int MAX_ACQUIRED = 16;
-
   private final ThreadLocal<@Nullable Set<Grant>> ofThread = new ThreadLocal<>();
+  private final ThreadLocal<AcquiredGrants> acquired = ThreadLocal.withInitial(AcquiredGrants::new);
 
-  /** The grants that a thread has acquired itself. Weak, because no later call may remove them. */
-  private final ThreadLocal<List<WeakReference<Grant>>> acquired =
-      ThreadLocal.withInitial(ArrayList::new);
-
-  void onAcquired(Grant grant) {
-    List<WeakReference<Grant>> grants = acquired.get();
-    grants.removeIf(reference -> !isValid(reference.get()));
-    if (grants.size() < MAX_ACQUIRED) {
-      grants.add(new WeakReference<>(grant));
-    }
-  }
-
-  private static boolean isValid(@Nullable Grant grant) {
-    return grant != null && grant.isValid();
-  }
-
-  /**
-   * Returns the valid grants that the current thread has acquired, and probably still works for.
-   */
-  List<Grant> acquired() {
-    return acquired.get().stream().map(WeakReference::get).filter(ThreadGrants::isValid).toList();
+  /** Returns the grants that the current thread has acquired, in any way. */
+  AcquiredGrants acquired() {
+    return acquired.get();
   }
 
   void add(Grant grant) {

@@ -92,16 +92,9 @@ class HolderWritesTest {
   }
 
   @Test
-  void updateRefusesAForeignGrantAndTooManyBytes() throws InterruptedException {
+  void updateRefusesAForeignGrant() throws InterruptedException {
     Grant grant = ann.lock("a").acquire();
     assertThatIllegalArgumentException().isThrownBy(() -> bob.map("m").update().ifHeld(grant));
-    MapUpdate update = ann.map("m").update().ifHeld(grant);
-    List.of("a", "b", "c", "d").forEach(key -> update.put(key, "v".repeat(65_000)));
-    assertThat(update.execute().join()).isPositive();
-    update.put("e", "v".repeat(65_000));
-    assertThatIllegalArgumentException()
-        .isThrownBy(update::execute)
-        .withMessageContaining("262144");
   }
 
   @Test

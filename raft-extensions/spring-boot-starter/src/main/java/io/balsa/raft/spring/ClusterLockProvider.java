@@ -6,8 +6,10 @@ import io.balsa.raft.coordination.Grant;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,13 +111,31 @@ final class ClusterLockProvider implements ExtensibleLockProvider, SmartLifecycl
       return Optional.empty();
     }
     try {
-      return grant.setTimeLimit(task.getLockAtMostFor())
-          ? Optional.of(new TaskLock(task, grant, grant.interruptOnLoss(), endOfTask(grant)))
-          : Optional.empty();
+      if (!grant.setTimeLimit(task.getLockAtMostFor())) {
+        grant.closeInBackground();
+        return Optional.empty();
+      } else if (isCalledByExecutor()) {
+        grant.bindToThread();
+      }
+      return Optional.of(new TaskLock(task, grant, grant.interruptOnLoss(), endOfTask(grant)));
     } catch (RuntimeException e) { // for example, the time limit is out of range
       grant.close();
       throw e;
     }
+  }
+
+  /**
+   * ShedLock's executor, which {@code @SchedulerLock} uses, runs the task on this thread and always
+   * unlocks. Other callers may hand the lock on, or leave it to {@code lockAtMostFor}.
+   */
+  private static boolean isCalledByExecutor() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(frames ->
+            frames
+                .map(StackWalker.StackFrame::getDeclaringClass)
+                .dropWhile(LockProvider.class::isAssignableFrom)
+                .limit(1)
+                .anyMatch(DefaultLockingTaskExecutor.class::equals));
   }
 
   /** Returns null if another process has the lock, or after a failure. The lock logs a timeout. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.coordination.Coordination;
+import io.balsa.raft.coordination.GrantLostException;
 import io.balsa.raft.coordination.LocalCoordination;
 import java.time.Clock;
 import java.time.Duration;
@@ -11,9 +12,15 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockExtender;
+import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.util.TrackingLockProviderWrapper;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for scheduled tasks, without a cluster. */
 class ClusterLockProviderTest {
@@ -96,6 +103,46 @@ class ClusterLockProviderTest {
       Thread.yield();
     }
     assertThat(provider.lock(task("a"))).isPresent();
+  }
+
+  private static void assertCannotWrite(Coordination process) {
+    assertThatThrownBy(process.counter("c").add(1)::join)
+        .hasCauseInstanceOf(GrantLostException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void taskCannotWriteFromItsLossUntilItsEnd(boolean losesSession) {
+    Coordination process = cluster.connect();
+    Runnable job =
+        () -> {
+          assertThat(process.counter("c").add(1)).isCompletedWithValue(1L);
+          if (losesSession) {
+            cluster.loseSession(process);
+          } else {
+            cluster.advance(MINUTE); // lockAtMostFor
+          }
+          assertCannotWrite(process);
+          assertThatThrownBy(() -> LockExtender.extendActiveLock(MINUTE, Duration.ZERO))
+              .isInstanceOf(LockExtender.LockCanNotBeExtendedException.class);
+          cluster.advance(Duration.ofHours(1));
+          assertCannotWrite(process);
+        };
+    LockProvider provider = new TrackingLockProviderWrapper(new ClusterLockProvider(process));
+    new DefaultLockingTaskExecutor(provider).executeWithLock(job, task("invoices"));
+    assertThat(process.counter("c").add(1)).isCompletedWithValue(2L);
+  }
+
+  @Test
+  void lockThatIsLeftOpenDoesNotBlockItsThreadForGood() {
+    Coordination process = cluster.connect();
+    ClusterLockProvider provider = new ClusterLockProvider(process);
+    Runnable job = () -> provider.lock(task("reminder")).orElseThrow();
+    new DefaultLockingTaskExecutor(provider).executeWithLock(job, task("invoices"));
+    cluster.advance(MINUTE);
+    assertCannotWrite(process);
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(process.counter("c").add(1)).isCompletedWithValue(1L);
   }
 
   private static LockConfiguration task(String name) {

@@ -94,6 +94,19 @@ class CoordinationTest {
     nodes.forEach(RaftNode::close);
   }
 
+  @Test
+  void largeUpdateDependsOnItsGrant() throws Exception {
+    try (Grant grant = ann.lock("a").acquire()) {
+      MapUpdate update = ann.map("m").update().ifHeld(grant);
+      for (int i = 0; i < 20; i++) {
+        update.put("k" + i, "v".repeat(65_000));
+      }
+      assertThat(update.execute().join()).isPositive();
+      revoke(bob, "lock/a", grant.token());
+      assertThatThrownBy(update.execute()::join).hasCauseInstanceOf(GrantLostException.class);
+    }
+  }
+
   /** Reads the state until a lock has the expected number of claims. */
   void awaitClaims(String lock, int count) throws Exception {
     CompletableFuture<Integer> claims;
