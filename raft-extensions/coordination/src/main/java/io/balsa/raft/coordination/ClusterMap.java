@@ -71,11 +71,12 @@ public final class ClusterMap {
 
   /**
    * Copies the map to the memory of this process, and keeps the copy up to date until the {@link
-   * Coordination} is closed. So an application can read settings in each request:
+   * Coordination} is closed. All calls for one map share that copy. So an application can read
+   * settings in each request:
    *
    * <pre>{@code
-   * Map<String, String> flags = coordination.map("flags").localCopy().join(); // at startup
-   * boolean isDark = "on".equals(flags.get("dark-mode")); // in each request
+   * Map<String, String> flags = coordination.map("flags").localCopy().join();
+   * boolean isDark = "on".equals(flags.get("dark-mode"));
    * }</pre>
    *
    * <p>The copy moves from one state of the map to a later one, and never shows a part of an {@link
@@ -90,14 +91,7 @@ public final class ClusterMap {
    *     cluster has no leader. The map is thread-safe, and refuses changes by the caller.
    */
   public CompletableFuture<Map<String, String>> localCopy() {
-    MapWatch watch = watch(changes -> {});
-    CompletableFuture<Map<String, String>> result = map(watch.loaded(), copy -> copy);
-    result.whenComplete((copy, failure) -> {
-      if (failure != null) {
-        watch.close();
-      }
-    });
-    return result;
+    return sender.localCopies().get(name);
   }
 
   /**

@@ -2,7 +2,6 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitTopics;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -30,9 +29,6 @@ final class WaitingReads {
   /** How many queries are checked at once if any of them may have a result. */
   private static final int CHECKS_AT_ONCE = 1_000;
 
-  /** The pause after a node has refused to list its topics, as earlier releases do. */
-  private static final Duration POLL_PERIOD = Duration.ofSeconds(1);
-
   private static final class Wait<R> {
     final String topic;
     final Supplier<CoordinationQuery<R>> query;
@@ -49,6 +45,9 @@ final class WaitingReads {
   }
 
   private final RequestSender sender;
+
+  /** All queries, the oldest first. */
+  private final Set<Wait<?>> all = new LinkedHashSet<>();
 
   /** The queries without a place, by the hash codes of their topics. */
   private final Map<Integer, Set<Wait<?>>> byTopic = new HashMap<>();
@@ -77,7 +76,12 @@ final class WaitingReads {
   <R> CompletableFuture<R> await(String topic, Supplier<CoordinationQuery<R>> query) {
     Wait<R> wait = new Wait<>(topic, query);
     wait.result.whenComplete((value, failure) -> end(wait));
-    if (takePlace()) {
+    synchronized (this) {
+      all.add(wait);
+    }
+    if (sender.isClosed()) {
+      wait.result.completeExceptionally(Coordination.closedException());
+    } else if (takePlace()) {
       waitOnNode(wait);
     } else {
       waitHere(wait);
@@ -85,8 +89,20 @@ final class WaitingReads {
     return wait.result;
   }
 
+  /** Fails all queries, once the sender is closed. The newest go first, and so get no place. */
+  void close() {
+    List<Wait<?>> waits;
+    synchronized (this) {
+      waits = List.copyOf(all);
+    }
+    waits.reversed().forEach(w -> w.result.completeExceptionally(Coordination.closedException()));
+  }
+
   private void end(Wait<?> wait) {
-    remove(wait);
+    synchronized (this) {
+      all.remove(wait);
+      remove(wait);
+    }
     CompletableFuture<?> last = wait.request;
     if (last != null) {
       last.cancel(false); // else the query of a caller that has given up would still wait
@@ -198,10 +214,6 @@ final class WaitingReads {
   }
 
   private <R> void check(Wait<R> wait) {
-    if (sender.isClosed()) {
-      wait.result.completeExceptionally(Coordination.closedException());
-      return;
-    }
     sender
         .guard(wait.result)
         .whenComplete(
@@ -290,7 +302,7 @@ final class WaitingReads {
   private void cancelIdleTopicsRequest() {
     CompletableFuture<?> request;
     synchronized (this) {
-      if (topicsRequest == null || !byTopic.isEmpty() || freePlaces == 0) {
+      if (topicsRequest == null || !byTopic.isEmpty() || (freePlaces == 0 && !sender.isClosed())) {
         return;
       }
       request = topicsRequest;
@@ -304,20 +316,20 @@ final class WaitingReads {
       followTopics(true); // ends, unless a query has come meanwhile
       return;
     }
-    boolean isRefused = failure != null && !RequestSender.isTransient(failure);
-    List<Wait<?>> due;
-    if (isRefused || sender.isClosed()) {
-      due = dueAfter(new RecentTopics.Changes(RecentTopics.START, null));
-    } else {
-      due = changes == null ? List.of() : dueAfter(changes);
-    }
-    if (failure == null && !sender.isClosed()) {
+    if (failure == null) {
+      List<Wait<?>> due = changes == null ? List.of() : dueAfter(changes);
       followTopics(true);
-    } else {
-      Duration pause = isRefused ? POLL_PERIOD : RequestSender.RETRY_DELAY;
-      sender.access().schedule(pause, () -> followTopics(false));
+      due.forEach(this::check);
+      return;
     }
-    due.forEach(this::check);
+    sender.access().schedule(RequestSender.RETRY_DELAY, () -> followTopics(false));
+    if (!RequestSender.isTransient(failure)) { // the queries would miss their results
+      withoutPlace().forEach(wait -> wait.result.completeExceptionally(failure));
+    }
+  }
+
+  private synchronized List<Wait<?>> withoutPlace() {
+    return byTopic.values().stream().flatMap(Set::stream).toList();
   }
 
   private synchronized List<Wait<?>> dueAfter(RecentTopics.Changes changes) {

@@ -2,15 +2,21 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitTopics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,20 +78,25 @@ class WaitingReadsTest {
   }
 
   @Test
-  void pollsANodeOfAnEarlierRelease() {
-    access.refusal =
-        (query, waits) ->
-            query instanceof AwaitTopics ? NotExecutedException.permanent("unknown") : null;
-    assertFollowsByPolling();
+  void lastingRefusalReachesTheQueriesWithoutAPlace() throws InterruptedException {
+    List<Map<String, String>> copies = copies(300);
+    Grant held = bob.lock("a").acquire();
+    CompletableFuture<Grant> request = ann.lock("a").acquireAsync();
+    NotExecutedException refusal = NotExecutedException.permanent("not authorized");
+    access.refusal = (query, _) -> query instanceof AwaitTopics ? refusal : null;
+    bob.map("other").put("k", "v").join(); // ends the query that is under way
+    assertThatThrownBy(() -> request.getNow(held)).hasCause(refusal);
+    assertThat(access.reports).anyMatch(problem -> problem.contains("m299 gets no changes"));
+
+    access.refusal = (_, _) -> null;
+    bob.map("m299").put("k", "v").join();
+    access.passTime();
+    assertThat(copies.get(299)).containsEntry("k", "v");
   }
 
   @Test
   void pollsANodeWithoutFreePlaces() {
     access.refusal = (query, waits) -> waits ? NotExecutedException.overload("full") : null;
-    assertFollowsByPolling();
-  }
-
-  private void assertFollowsByPolling() {
     copiesWithoutWaiting(300);
     CompletableFuture<Map<String, String>> copy = ann.map("m").localCopy();
     access.passTime();
@@ -128,5 +139,76 @@ class WaitingReadsTest {
       watches.forEach(MapWatch::close);
       assertThat(access.waitingQueries).isZero();
     }
+  }
+
+  @Test
+  void repeatedCallsShareOneCopy() {
+    Map<String, String> copy = ann.map("m").localCopy().join();
+    int before = access.queries;
+    for (int i = 0; i < 500; i++) {
+      assertThat(ann.map("m").localCopy().join()).isSameAs(copy);
+    }
+    assertThat(access.queries).isEqualTo(before);
+    assertThat(access.waitingQueries).isOne();
+  }
+
+  @Test
+  void callersOfACopyAreIndependent() {
+    access.refusal = (_, _) -> NotExecutedException.permanent("not authorized");
+    assertThat(ann.map("m").localCopy()).isCompletedExceptionally();
+    access.refusal = (_, _) -> new NotExecutedException("no leader");
+    ann.map("m").localCopy().cancel(false);
+    CyclicBarrier both = new CyclicBarrier(2);
+    List<CompletableFuture<?>> callbacks = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      callbacks.add(ann.map("m").localCopy().thenRun(() -> assertDoesNotThrow(() -> both.await())));
+    }
+    access.elsewhere = Thread.ofVirtual()::start;
+    access.refusal = (_, _) -> null;
+    access.passTime();
+    callbacks.forEach(CompletableFuture::join);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void closeLeavesNoQuery(int maps) {
+    copies(maps);
+    int before = access.queries;
+    ann.close();
+    assertThat(access.waitingQueries).isZero();
+    assertThat(access.queries).isEqualTo(before);
+    assertThat(ann.map("m0").localCopy()).isCompletedExceptionally();
+  }
+
+  @Test
+  void closeNeedsNoRequestForEachWaiter() throws InterruptedException {
+    Grant held = bob.lock("a").acquire();
+    List<CompletableFuture<Grant>> requests =
+        Stream.generate(ann.lock("a")::acquireAsync).limit(Claims.MAX).toList();
+    int before = access.queries;
+    AtomicInteger commands = new AtomicInteger();
+    access.duringCommand = commands::incrementAndGet;
+    ann.close();
+    assertThat(requests).allMatch(request -> request.exceptionNow() instanceof ClosedException);
+    assertThat(commands).hasValue(0);
+    assertThat(access.queries).isEqualTo(before);
+    assertThat(access.waitingQueries).isZero();
+    access.ended.forEach(Session::close);
+    held.close();
+    assertThat(bob.lock("a").tryAcquire()).isNotNull();
+  }
+
+  /** Without the response to a release, the session stays open. */
+  @Test
+  void waitersLeaveAlthoughCloseKeepsTheSession() throws InterruptedException {
+    Grant held = bob.lock("a").acquire();
+    Grant other = ann.lock("b").acquire();
+    IntStream.range(0, 1_000).forEach(_ -> ann.lock("a").acquireAsync());
+    access.response = new CompletableFuture<>();
+    other.closeInBackground();
+    ann.close();
+    assertThat(access.ended).isEmpty();
+    held.close();
+    assertThat(bob.lock("a").tryAcquire()).isNotNull();
   }
 }
