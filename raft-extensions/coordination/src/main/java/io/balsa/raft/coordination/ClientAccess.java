@@ -25,6 +25,11 @@ final class ClientAccess implements ClusterAccess {
   }
 
   @Override
+  public Duration requestTimeout() {
+    return client.requestTimeout();
+  }
+
+  @Override
   public String process() {
     return process;
   }

@@ -28,6 +28,11 @@ interface ClusterAccess {
     return propose(command);
   }
 
+  /** Returns the time within which {@link #propose} ends, and so must each other write. */
+  default Duration requestTimeout() {
+    return Coordination.SHORTEST_SESSION;
+  }
+
   /** Runs an action that proposes commands, and keeps all callbacks away from it. */
   default <T> T withoutCallbacks(Supplier<T> action) {
     return action.get(); // a node or client runs them on its own threads

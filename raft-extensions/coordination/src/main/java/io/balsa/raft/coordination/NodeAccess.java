@@ -45,6 +45,11 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   }
 
   @Override
+  public Duration requestTimeout() {
+    return node.requestTimeout();
+  }
+
+  @Override
   public String process() {
     return node.status().id().value();
   }

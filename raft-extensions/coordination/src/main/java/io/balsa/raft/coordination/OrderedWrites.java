@@ -78,12 +78,18 @@ final class OrderedWrites {
     } else if (isUnsettled && !lastUsedGrantSession) {
       return enqueue(write, this::settleImplicitSession);
     } else if (write.isOfHolder() || (current != null && current.isOpen())) {
+      if (write.endsWithProcess()) {
+        write.watchDeadline();
+      }
       return propose(write, current);
     }
     return enqueue(write, this::awaitSession);
   }
 
   private Runnable propose(PendingWrite write, @Nullable GrantSession session) {
+    if (write.isOverdue()) {
+      return write::timeOut;
+    }
     CompletableFuture<byte[]> response = write.propose(session);
     long number = ++lastSent;
     lastUsedGrantSession = session != null;
@@ -96,6 +102,7 @@ final class OrderedWrites {
       String reason = "overloaded: too many writes wait for the session of this process";
       return () -> write.fail(NotExecutedException.overload(reason));
     }
+    write.watchDeadline();
     waiting.add(write);
     waitingBytes += write.memory();
     return next;

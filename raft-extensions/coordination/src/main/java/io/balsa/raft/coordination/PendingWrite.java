@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import io.balsa.raft.internal.support.IsolatedFuture;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,12 @@ final class PendingWrite {
   private static final int OVERHEAD = 400;
 
   final DependentFuture<CoordinationResult> result = new DependentFuture<>();
+
+  /** Completes with {@link #result}, unless that has timed out while the write was under way. */
+  private final CompletableFuture<@Nullable Void> ended = new IsolatedFuture<>();
+
+  /** The time of the monotonic clock at which the caller stops waiting. */
+  private final long deadline;
 
   private final RequestSender sender;
   private final byte[] command;
@@ -42,11 +52,15 @@ final class PendingWrite {
   /** The session of the holder that has begun the write, or else the one that has taken it. */
   private @Nullable GrantSession session;
 
+  /** Guarded by the monitor of {@link OrderedWrites}. */
+  private boolean isSent;
+
   /** A thread for which other requests wait, so that it must not run callbacks. */
   private volatile @Nullable Thread busyThread;
 
   PendingWrite(RequestSender sender, CoordinationCommand command, List<Grant> conditions) {
     this.sender = sender;
+    deadline = sender.access().nanoTime() + sender.access().requestTimeout().toNanos();
     this.command = CoordinationCommand.CODEC.encode(command);
     acquired = sender.threadGrants().acquired();
     List<Grant> ofThread = sender.threadGrants().unclosed();
@@ -112,10 +126,46 @@ final class PendingWrite {
     if (session == null) {
       return sender.access().propose(command);
     }
-    if (endsWithProcess) {
-      sender.processEntries().writing(session, result);
+    isSent = true;
+    if (!endsWithProcess) {
+      return session.write(command, timeLeft());
     }
-    return session.write(command, endsWithProcess);
+    // An unknown outcome costs the session with all its locks, so only the caller gives up early.
+    sender.processEntries().writing(session, ended);
+    return session.write(command, session.timeout());
+  }
+
+  boolean endsWithProcess() {
+    return endsWithProcess;
+  }
+
+  boolean isOverdue() {
+    return deadline - sender.access().nanoTime() <= 0;
+  }
+
+  private Duration timeLeft() {
+    return Duration.ofNanos(Math.max(1, deadline - sender.access().nanoTime()));
+  }
+
+  /** Fails the result at the deadline, for a write that no session ends by then. */
+  void watchDeadline() {
+    Future<?> timer = sender.access().schedule(timeLeft(), this::timeOut);
+    result.whenComplete((_, _) -> timer.cancel(false));
+  }
+
+  /** An overdue write is never sent afterwards, so the exception stays true. */
+  void timeOut() {
+    RaftException failure;
+    synchronized (sender.writes()) {
+      if (!isOverdue()) {
+        return;
+      }
+      failure =
+          isSent
+              ? new OutcomeUnknownException("the write had no result within its timeout")
+              : new NotExecutedException("the write got no session within its timeout: try again");
+    }
+    complete(() -> result.completeExceptionally(failure));
   }
 
   /** Runs {@code onExecuted} before the result completes, if the cluster has executed the write. */
@@ -197,6 +247,11 @@ final class PendingWrite {
   }
 
   private void finish(Runnable completion) {
+    ended.complete(null);
+    complete(completion);
+  }
+
+  private void complete(Runnable completion) {
     if (Thread.currentThread() == busyThread) {
       sender.access().offload(completion);
     } else {

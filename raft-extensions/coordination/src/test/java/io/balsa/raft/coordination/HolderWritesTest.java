@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,6 +183,42 @@ class HolderWritesTest {
     assertThat(next).isNotDone();
     barrier.complete(null);
     assertThat(next).isCompletedWithValue("under the lock");
+  }
+
+  @Test
+  void writeThatTimesOutWhileItWaitsIsNeverSent() throws InterruptedException {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    access.response = new CompletableFuture<>();
+    process.map("m").put("k", "before the lock");
+    process.lock("a").acquire();
+    CompletableFuture<Void> barrier = new CompletableFuture<>();
+    access.response = barrier;
+    CompletableFuture<Long> first = process.map("m").put("k", "first");
+    access.now += access.requestTimeout().toNanos();
+    CompletableFuture<Long> second = process.map("m").put("other", "second");
+    access.passTime();
+    assertThatThrownBy(() -> first.getNow(0L)).hasCauseInstanceOf(NotExecutedException.class);
+    barrier.complete(null);
+    assertThat(second.join()).isPositive();
+    assertThat(value("k")).isEqualTo("before the lock");
+  }
+
+  @Test
+  void entryOfTheProcessStaysKnownAfterItsCallerHasTimedOut() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    CompletableFuture<Long> put = process.map("m").put("k", "v", Lifetime.ofProcess());
+    access.now += access.requestTimeout().toNanos();
+    access.passTime();
+    assertThatThrownBy(() -> put.getNow(0L)).hasCauseInstanceOf(OutcomeUnknownException.class);
+    response.complete(null);
+    assertThat(access.ended).isEmpty();
+    cluster.loseSession(ann);
+    process.sender().latestSession().close();
+    assertThat(value("k")).as("written again").isEqualTo("v");
   }
 
   @Test

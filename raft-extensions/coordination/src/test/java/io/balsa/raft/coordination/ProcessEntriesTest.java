@@ -242,7 +242,7 @@ class ProcessEntriesTest {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
     access.majority = new CompletableFuture<>();
     new Coordination(access, Duration.ofMinutes(1)).map("m").put("k", "ann", Lifetime.ofProcess());
-    assertThat(access.timers).hasSize(1);
+    assertThat(access.timers).as("for the write and the session").hasSize(2);
     access.majority.complete(null);
     assertThat(access.timers).isEmpty();
   }

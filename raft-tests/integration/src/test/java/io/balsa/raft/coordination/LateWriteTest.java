@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The writes of a process and its releases keep their order in a cluster, in simulated time. */
 class LateWriteTest {
@@ -83,6 +85,28 @@ class LateWriteTest {
       CompletableFuture<Long> later = ann.map("m").put("k", "running", other);
       assertThat(cluster.result(earlier)).isLessThan(cluster.result(later));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writeOfAHolderEndsWithinItsOwnTimeout(boolean endsWithProcess) {
+    RaftNode<CoordinationState> node = cluster.node("n3");
+    SimulatedAccess access = new SimulatedAccess(node.withTimeout(Duration.ofMillis(500)));
+    Coordination hasty = access.open();
+    Grant grant = cluster.result(hasty.lock("a").acquireAsync());
+    cluster.network.cut("n3", "n1");
+    cluster.network.cut("n3", "n2");
+    Lifetime lifetime = endsWithProcess ? Lifetime.ofProcess() : Lifetime.UNLIMITED;
+    CompletableFuture<Long> put = hasty.map("m").put("k", "v", lifetime);
+    cluster.runFor(Duration.ofMillis(400));
+    assertThat(put).isNotDone();
+    cluster.runFor(Duration.ofMillis(200));
+    access.advance(Duration.ofMillis(600));
+    assertThat(put).isCompletedExceptionally();
+    cluster.network.heal();
+    cluster.settle();
+    assertThat(grant.isValid()).as("a timeout costs no lock").isTrue();
+    assertThat(cluster.result(hasty.counter("c").add(1))).isOne();
   }
 
   /** So a write of the old session with an unknown outcome cannot land after later ones. */

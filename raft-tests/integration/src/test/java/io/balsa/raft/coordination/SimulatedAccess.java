@@ -59,6 +59,11 @@ final class SimulatedAccess implements ClusterAccess {
   }
 
   @Override
+  public Duration requestTimeout() {
+    return access.requestTimeout();
+  }
+
+  @Override
   public boolean isUpToDate() {
     return access.isUpToDate();
   }
@@ -85,6 +90,12 @@ final class SimulatedAccess implements ClusterAccess {
   @Override
   public void fail(Throwable cause) {
     access.fail(cause);
+  }
+
+  /** Moves the clock of this object, and runs the delayed tasks. */
+  void advance(Duration time) {
+    nanos += time.toNanos();
+    runDelayedTasks();
   }
 
   boolean hasDelayedTasks() {
