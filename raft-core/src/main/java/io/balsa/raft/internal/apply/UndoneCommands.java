@@ -1,7 +1,9 @@
 package io.balsa.raft.internal.apply;
 
 import io.balsa.raft.EntryHash;
+import io.balsa.raft.internal.protocol.Packet.UndoneCommand;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -27,8 +29,12 @@ public final class UndoneCommands {
   private static final int MAX_COMMANDS = 1024;
 
   private static final class Refusal {
-    long nanos = FIRST_NANOS;
+    long nanos;
     long elapsed;
+
+    boolean isActive() {
+      return elapsed < nanos;
+    }
   }
 
   private final SequencedMap<Long, Refusal> byHash = new LinkedHashMap<>();
@@ -46,16 +52,27 @@ public final class UndoneCommands {
 
   void onThrown(byte[] command) {
     long hash = hash(command);
-    Refusal next = new Refusal();
     synchronized (this) {
-      Refusal before = byHash.putLast(hash, next);
-      if (before != null) {
-        next.nanos = Math.min(2 * before.nanos, MAX_NANOS);
-      } else if (byHash.size() > MAX_COMMANDS) {
-        byHash.pollFirstEntry();
-      }
-      isEmpty = false;
+      Refusal before = byHash.get(hash);
+      add(hash, before == null ? FIRST_NANOS : Math.min(2 * before.nanos, MAX_NANOS));
     }
+  }
+
+  /** Learns of a command that the leader refuses, which a restart has made this node forget. */
+  public synchronized void adopt(UndoneCommand command) {
+    if (!byHash.containsKey(command.hash())) {
+      add(command.hash(), AFTER_RESTART_NANOS);
+    }
+  }
+
+  private void add(long hash, long nanos) {
+    Refusal refusal = new Refusal();
+    refusal.nanos = nanos;
+    byHash.putLast(hash, refusal);
+    if (byHash.size() > MAX_COMMANDS) {
+      byHash.pollFirstEntry();
+    }
+    isEmpty = false;
   }
 
   /** The state machine has executed or rejected a command. */
@@ -73,8 +90,16 @@ public final class UndoneCommands {
     long hash = hash(command);
     synchronized (this) {
       Refusal refusal = byHash.get(hash);
-      return refusal != null && refusal.elapsed < refusal.nanos;
+      return refusal != null && refusal.isActive();
     }
+  }
+
+  /** Returns the commands that are refused now. */
+  public synchronized List<UndoneCommand> refused() {
+    return byHash.entrySet().stream()
+        .filter(entry -> entry.getValue().isActive())
+        .map(entry -> new UndoneCommand(entry.getKey()))
+        .toList();
   }
 
   /** Lets time pass in which the members could undo a command. */

@@ -1,13 +1,11 @@
 package io.balsa.raft.internal.clientsession;
 
-import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
-import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.support.ApplicationFuture;
 import io.balsa.raft.internal.support.Deadlines;
 import io.balsa.raft.internal.support.IsolatedFuture;
@@ -98,10 +96,10 @@ public final class ClientSessions {
   final Deadlines clock;
   final Executor callbacks;
   final RequestLimits limits;
+  final FailedCommands failedCommands = new FailedCommands();
   private final RandomGenerator secrets;
   private final Duration implicitTimeout;
   private final long idleNanos;
-  private final FailedCommands failedCommands = new FailedCommands();
 
   /** The sessions that need ticks. */
   private final List<ClientSession> sessions = new CopyOnWriteArrayList<>();
@@ -198,10 +196,6 @@ public final class ClientSessions {
     if (problem != null) {
       throw new InvalidInputException(problem);
     }
-    long now = clock.now();
-    if (failedCommands.contains(bytes, now)) {
-      return IsolatedFuture.failedFuture(new CommandFailedException(Failure.EQUAL_COMMAND));
-    }
     byte[] copy;
     try {
       copy = limits.copy(bytes);
@@ -209,7 +203,8 @@ public final class ClientSessions {
       access.onFailed(overload);
       return IsolatedFuture.failedFuture(overload);
     }
-    var command = new PendingCommand(copy, now, deadline, new ApplicationFuture<>(callbacks));
+    var command =
+        new PendingCommand(copy, clock.now(), deadline, new ApplicationFuture<>(callbacks));
     Runnable next;
     try {
       next = session == null ? addToImplicit(command) : session.add(command);
@@ -252,9 +247,6 @@ public final class ClientSessions {
         access.onFailed(command.failure);
       } else if (command.hasTimedOut) {
         access.onTimedOut();
-      }
-      if (command.isUndone()) {
-        failedCommands.add(command.bytes, clock.now());
       }
       command.complete();
     }

@@ -156,11 +156,16 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
   @Test
   void adviceExpiresWithoutNewAdvice() {
     Raft follower = ReadinessTest.follower();
-    advisor.onAdvice(new Packet.StopAdvice(true, "safe"), 0);
+    advisor.onAdvice(new Packet.StopAdvice(true, "safe", List.of()), 0);
     advisor.tick(follower, this, TIMEOUT);
     assertThat(advisor.advice(HEALTHY).ok()).isTrue();
     advisor.tick(follower, this, 3L * TIMEOUT);
     assertUnsafe(advisor.advice(HEALTHY), "not heard from a leader");
+  }
+
+  @Override
+  public List<Packet.UndoneCommand> refusedCommands() {
+    return List.of();
   }
 
   @Override

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class AcquiredGrants {
   private static final Duration REFUSAL = Duration.ofSeconds(10);
+  private static final Duration SERIES_GAP = Duration.ofMinutes(1);
 
   /**
    * Bounds the work of each write. The oldest and the newest grants stand for those in between,
@@ -40,10 +41,13 @@ final class AcquiredGrants {
   private final List<Acquired> all = new CopyOnWriteArrayList<>();
 
   /**
-   * A grant that has outlasted its time limit and its refusal. While it is open, the thread
-   * evidently leaves grants to their limits, and a series of them must not refuse all its writes.
+   * The latest grant that has outlasted its time limit and its refusal. While it is open, the
+   * thread evidently leaves grants to their limits, and a series of them must not refuse all its
+   * writes. So time limits refuse nothing for {@link #SERIES_GAP}.
    */
   private @Nullable Grant leftToItsLimit;
+
+  private long leftAt;
 
   void add(Grant grant) {
     grant.acquirer = this;
@@ -93,11 +97,13 @@ final class AcquiredGrants {
     if (lost.refusesSince == null) {
       lost.refusesSince = now;
     }
-    boolean isExpected = leftToItsLimit != null && claim.isOverLimit();
+    boolean isExpected =
+        leftToItsLimit != null && now - leftAt < SERIES_GAP.toNanos() && claim.isOverLimit();
     if (!isExpected && now - lost.refusesSince < REFUSAL.toNanos()) {
       return true;
-    } else if (leftToItsLimit == null && claim.isOverLimit()) {
+    } else if (claim.isOverLimit()) {
       leftToItsLimit = lost.grant;
+      leftAt = now;
     }
     all.remove(lost);
     return false;

@@ -140,6 +140,21 @@ class AcquiredGrantsTest {
   }
 
   @Test
+  void grantThatWasOnceLeftToItsLimitExemptsNoLaterOne() throws InterruptedException {
+    ann.lock("once").acquire().setTimeLimit(SECOND);
+    cluster.advance(SECOND);
+    assertCannotWrite();
+    cluster.advance(Duration.ofSeconds(10));
+    assertCanWrite();
+    cluster.advance(Duration.ofMinutes(1));
+    try (Grant grant = ann.lock("a").acquire()) {
+      grant.setTimeLimit(SECOND);
+      cluster.advance(SECOND);
+      assertCannotWrite();
+    }
+  }
+
+  @Test
   void eachRunOfAJobIsRefusedAfterItsTimeLimit() throws InterruptedException {
     for (int run = 0; run < 2; run++) {
       try (Grant grant = ann.lock("a").acquire()) {

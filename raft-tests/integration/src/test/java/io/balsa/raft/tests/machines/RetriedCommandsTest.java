@@ -1,5 +1,6 @@
 package io.balsa.raft.tests.machines;
 
+import static io.balsa.raft.internal.protocol.ClientRequest.Propose.MAX_PENDING;
 import static io.balsa.raft.status.NodeStatus.Condition.COMMAND_SKIPPED;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.tests.support.Bank.BAD;
@@ -137,6 +138,22 @@ class RetriedCommandsTest {
   }
 
   @Test
+  void retriesThatWaitInTheQueueOfASessionLeaveNoGaps() {
+    deploy(id -> new Bank(false));
+    cluster.result(node("n2").propose(PLAIN));
+    assertUndone(node("n1").propose(BAD));
+    long last = node("n1").status().lastIndex();
+    List<CompletableFuture<byte[]>> good = new ArrayList<>();
+    for (int i = 0; i < 3_000; i++) {
+      var unused = node("n2").propose(BAD);
+      good.add(node("n2").propose(PLAIN));
+    }
+    good.forEach(cluster::result);
+    // Only those of the first window are sent twice.
+    assertThat(node("n1").status().lastIndex() - last).isLessThan(3_000 + MAX_PENDING);
+  }
+
+  @Test
   void equalCommandsInFlightCostOneRollback() {
     deploy(id -> new Bank(false));
     List<CompletableFuture<byte[]>> sent = new ArrayList<>();
@@ -232,6 +249,36 @@ class RetriedCommandsTest {
       cluster.runFor(Duration.ofSeconds(3));
     }
     assertThat(cluster.states()).containsOnly(OK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restartedNodesLeadWithoutLettingARetryPass(boolean isFixed) {
+    deploy(id -> new Bank(false));
+    assertUndone(node("n1").propose(BAD));
+    String previous = "n2";
+    for (String id : List.of("n3", "n1", "n2")) {
+      cluster.makeLeader(previous);
+      cluster.runUntil(() -> node(id).status().safeToStop().ok());
+      assertThat(node(id).status().safeToStop().reason()).contains("Warning: a command");
+      cluster.stop(id);
+      for (int second = 0; second < 20; second++) {
+        if (second == 15) {
+          cluster.start(id, new Bank(isFixed));
+        }
+        assertRefused(node(previous).proposeAtMostOnce(BAD));
+        cluster.result(node(previous).propose(PLAIN));
+        cluster.runFor(SECOND);
+      }
+      assertThat(cluster.states()).containsOnly(OK);
+      previous = id;
+    }
+    cluster.runFor(Duration.ofSeconds(40));
+    if (isFixed) {
+      cluster.result(node("n1").propose(BAD));
+    } else {
+      assertUndone(node("n1").propose(BAD));
+    }
   }
 
   @ParameterizedTest
