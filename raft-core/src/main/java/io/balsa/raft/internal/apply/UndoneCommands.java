@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The commands that have recently thrown on this node. As leader, the node refuses equal ones,
+ * The commands that the cluster has recently undone. As leader, the node refuses equal ones,
  * because each retry would pause the cluster again. The apply thread adds and checks commands, and
  * the event loop lets them expire.
  *
@@ -40,8 +40,12 @@ public final class UndoneCommands {
   private final SequencedMap<Long, Refusal> byHash = new LinkedHashMap<>();
   private volatile boolean isEmpty = true;
 
-  /** Returns the value by which equal commands are recognized. */
-  public static long hash(byte[] command) {
+  // Confined to the apply thread.
+  private long thrownIndex;
+  private long thrownHash;
+
+  /** Returns the value by which equal commands are recognized, also in messages. */
+  private static long hash(byte[] command) {
     return new EntryHash().add(command).toLong();
   }
 
@@ -50,11 +54,17 @@ public final class UndoneCommands {
     return isEmpty;
   }
 
-  void onThrown(byte[] command) {
-    long hash = hash(command);
-    synchronized (this) {
-      Refusal before = byHash.get(hash);
-      add(hash, before == null ? FIRST_NANOS : Math.min(2 * before.nanos, MAX_NANOS));
+  /** A command has thrown. The fault may be this node's alone, so it does not count yet. */
+  void onThrown(long index, byte[] command) {
+    thrownIndex = index;
+    thrownHash = hash(command);
+  }
+
+  /** The members have agreed to undo the command at an index. */
+  synchronized void onSkip(long index) {
+    if (index == thrownIndex) {
+      Refusal before = byHash.get(thrownHash);
+      add(thrownHash, before == null ? FIRST_NANOS : Math.min(2 * before.nanos, MAX_NANOS));
     }
   }
 

@@ -29,12 +29,14 @@ final class AcquiredGrants {
 
   private static final class Acquired {
     final Grant grant;
+    final long acquiredAt;
 
     /** The time of the first refusal on the monotonic clock. */
     @Nullable Long refusesSince;
 
     Acquired(Grant grant) {
       this.grant = grant;
+      acquiredAt = grant.claim.access().nanoTime();
     }
   }
 
@@ -43,7 +45,8 @@ final class AcquiredGrants {
   /**
    * The latest grant that has outlasted its time limit and its refusal. While it is open, the
    * thread evidently leaves grants to their limits, and a series of them must not refuse all its
-   * writes. So time limits refuse nothing for {@link #SERIES_GAP}.
+   * writes. So the time limit of a grant that it acquires up to {@link #SERIES_GAP} later refuses
+   * nothing.
    */
   private @Nullable Grant leftToItsLimit;
 
@@ -98,7 +101,9 @@ final class AcquiredGrants {
       lost.refusesSince = now;
     }
     boolean isExpected =
-        leftToItsLimit != null && now - leftAt < SERIES_GAP.toNanos() && claim.isOverLimit();
+        leftToItsLimit != null
+            && lost.acquiredAt - leftAt < SERIES_GAP.toNanos()
+            && claim.isOverLimit();
     if (!isExpected && now - lost.refusesSince < REFUSAL.toNanos()) {
       return true;
     } else if (claim.isOverLimit()) {

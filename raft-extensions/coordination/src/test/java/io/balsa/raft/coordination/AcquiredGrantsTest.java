@@ -140,6 +140,17 @@ class AcquiredGrantsTest {
   }
 
   @Test
+  void slowSeriesOfGrantsThatAreLeftToTheirLimitsRefusesOnlyOnce() throws InterruptedException {
+    int refused = 0;
+    for (int i = 0; i < 10; i++) {
+      ann.lock("order " + i).acquire().setTimeLimit(SECOND);
+      refused += ann.counter("c").add(1).isCompletedExceptionally() ? 1 : 0;
+      cluster.advance(Duration.ofMinutes(5));
+    }
+    assertThat(refused).isOne();
+  }
+
+  @Test
   void grantThatWasOnceLeftToItsLimitExemptsNoLaterOne() throws InterruptedException {
     ann.lock("once").acquire().setTimeLimit(SECOND);
     cluster.advance(SECOND);

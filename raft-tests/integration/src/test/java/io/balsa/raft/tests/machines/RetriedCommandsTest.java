@@ -228,6 +228,17 @@ class RetriedCommandsTest {
     assertThat(cluster.result(taken)).asString().isEqualTo("0/0");
   }
 
+  @Test
+  void commandThatThrowsOnlyOnTheLeaderIsNotRefused() {
+    deploy(id -> new Bank(!id.equals("n1")));
+    var unused = node("n1").proposeAtMostOnce(BAD);
+    cluster.settle();
+    cluster.stop("n1");
+    cluster.makeLeader("n2");
+    assertThat(cluster.result(node("n3").propose(BAD))).asString().isEqualTo("-2/2");
+    assertThat(cluster.health("n2").has(COMMAND_SKIPPED)).isFalse();
+  }
+
   // ---- the rollout of the fix
 
   @ParameterizedTest
