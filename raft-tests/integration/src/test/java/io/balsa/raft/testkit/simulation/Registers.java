@@ -187,7 +187,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
         switch (request.call) {
           case DEFAULT -> pipeline(node, node::propose, request);
           case IN_SESSION -> proposeInSession(node, request);
-          case AT_MOST_ONCE -> node.proposeAtMostOnce(request.command());
+          case AT_MOST_ONCE -> propose(new Object(), node::proposeAtMostOnce, request.command());
         };
     return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
   }
