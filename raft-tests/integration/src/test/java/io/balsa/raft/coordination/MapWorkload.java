@@ -3,7 +3,9 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.simulation.Workload;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -57,6 +59,10 @@ public final class MapWorkload
     private final Map<String, String> watched = new TreeMap<>();
     private final Map<String, Long> versions = new TreeMap<>();
     private final ClusterLock lock;
+
+    /** A request may need a delayed task, and none runs once the workload has settled. */
+    private final List<CompletableFuture<String>> requests = new ArrayList<>();
+
     private CompletableFuture<Grant> grant;
     private boolean isRegistered;
 
@@ -109,6 +115,7 @@ public final class MapWorkload
       boolean isMember = state.maps().entries(PROCESSES).get(name) != null;
       return runs()
           ? (isMember || !isRegistered)
+              && requests.stream().allMatch(CompletableFuture::isDone)
               && copy.getNow(Map.of()).equals(copyOf(state))
               && watched.equals(copyOf(state))
           : !isMember;
@@ -160,6 +167,12 @@ public final class MapWorkload
   public CompletableFuture<String> execute(RaftNode<CoordinationState> node, Request request) {
     runDelayedTasks();
     Process process = processes.computeIfAbsent(node, Process::new);
+    CompletableFuture<String> response = send(process, request);
+    process.requests.add(response);
+    return response;
+  }
+
+  private CompletableFuture<String> send(Process process, Request request) {
     if (request.action == Action.LIST) {
       process.takeOrReleaseLock();
     }
