@@ -5,6 +5,7 @@
 #   raft-tests/integration/campaign.sh --minutes 60                    a time limit
 #   raft-tests/integration/campaign.sh --seeds 1000 --first 5001       continue an earlier run
 #   raft-tests/integration/campaign.sh --seeds 1 --first 4711 --trace  replay one seed with all decisions
+#   raft-tests/integration/campaign.sh --hashes | grep ^hash | sort    equal for builds that decide alike
 #
 # Exit code 1 if a seed failed. All options are listed in the class Campaign.
 set -euo pipefail

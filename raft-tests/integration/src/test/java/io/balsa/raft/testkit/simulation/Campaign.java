@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * --threads P       number of threads, default one for each processor
  * --stop-at-first   stop at the first failure
  * --trace           print each decision; for a single seed
+ * --hashes          print the trace hash of each seed, to compare two builds
  * --workload W      registers (default), locks or map
  * --own-log         keep the logs in a LogStorage
  * </pre>
@@ -66,6 +67,7 @@ public final class Campaign {
       int threads,
       boolean stopAtFirst,
       boolean trace,
+      boolean hashes,
       boolean ownLog,
       String workload) {
     static Arguments parse(String[] args) {
@@ -75,6 +77,7 @@ public final class Campaign {
       int threads = Runtime.getRuntime().availableProcessors();
       boolean stopAtFirst = false;
       boolean trace = false;
+      boolean hashes = false;
       boolean ownLog = false;
       String workload = "registers";
       for (int i = 0; i < args.length; i++) {
@@ -88,12 +91,14 @@ public final class Campaign {
           case "--threads" -> threads = Integer.parseInt(args[++i]);
           case "--stop-at-first" -> stopAtFirst = true;
           case "--trace" -> trace = true;
+          case "--hashes" -> hashes = true;
           case "--own-log" -> ownLog = true;
           case "--workload" -> workload = args[++i];
           default -> throw new IllegalArgumentException("unknown argument " + args[i]);
         }
       }
-      return new Arguments(seeds, minutes, first, threads, stopAtFirst, trace, ownLog, workload);
+      return new Arguments(
+          seeds, minutes, first, threads, stopAtFirst, trace, hashes, ownLog, workload);
     }
   }
 
@@ -206,6 +211,9 @@ public final class Campaign {
         .counts()
         .faults()
         .forEach((fault, count) -> faults.merge(fault, (long) count, Long::sum));
+    if (arguments.hashes) {
+      System.out.printf("hash %d %016x%n", result.seed(), result.traceHash());
+    }
     if (result.failure() != null) {
       failed.add(result);
       System.out.println(
