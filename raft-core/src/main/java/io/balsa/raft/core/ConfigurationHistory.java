@@ -54,7 +54,7 @@ final class ConfigurationHistory {
 
   /** Returns the index of the entry that holds the current configuration. */
   long currentIndex() {
-    return items.get(items.size() - 1).index;
+    return items.getLast().index;
   }
 
   /**
@@ -128,8 +128,8 @@ final class ConfigurationHistory {
   boolean truncate(long index) {
     boolean changed = false;
     while (currentIndex() >= index) {
-      items.remove(items.size() - 1);
-      current = items.get(items.size() - 1).configuration;
+      items.removeLast();
+      current = items.getLast().configuration;
       changed = true;
     }
     return changed;

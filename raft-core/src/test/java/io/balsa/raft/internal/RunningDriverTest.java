@@ -304,12 +304,12 @@ class RunningDriverTest {
     limits = Limits.forHeap(1 << 20);
     RunningDriver driver = start(restored());
     List<Proposal> waiting = proposals(3);
-    assertThat(driver.countProposable(waiting)).isEqualTo(3);
+    assertThat(driver.batcher.countProposable(waiting)).isEqualTo(3);
     append(driver, entries(37, 46 + limits.cacheBytes() / 1000));
-    assertThat(driver.countProposable(waiting)).isZero();
+    assertThat(driver.batcher.countProposable(waiting)).isZero();
     writeAll(driver);
     driver.perform(0);
-    assertThat(driver.countProposable(waiting)).isEqualTo(3);
+    assertThat(driver.batcher.countProposable(waiting)).isEqualTo(3);
   }
 
   /** One large save would look like a disk that hangs, and the leader would step down. */
@@ -317,7 +317,7 @@ class RunningDriverTest {
   void st19_splitsLargeBatchOfProposals() {
     RunningDriver driver = start(restored());
     int most = (int) limits.fsyncBytes() / 1000;
-    assertThat(driver.countProposable(proposals(3 * most))).isBetween(most / 2, most);
+    assertThat(driver.batcher.countProposable(proposals(3 * most))).isBetween(most / 2, most);
   }
 
   /** The new leader would not respond until it has applied its log. */

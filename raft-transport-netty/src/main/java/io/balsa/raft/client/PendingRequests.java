@@ -226,10 +226,10 @@ final class PendingRequests {
   /** Idempotent. */
   void remove(PendingRequest request) {
     if (request.place >= 0) {
-      PendingRequest last = all.get(all.size() - 1);
+      PendingRequest last = all.getLast();
       all.set(request.place, last);
       last.place = request.place;
-      all.remove(all.size() - 1);
+      all.removeLast();
       request.place = -1;
       if (request.needsLeader()) {
         needingLeader--;

@@ -53,7 +53,7 @@ public final class QueryRunner {
 
   /** Runs the queries whose index has been applied, and those whose topic has changed. */
   void runDue() {
-    boolean refuses = applier.refusesReads();
+    boolean refuses = applier.phase().refusesRequests();
     if (refuses) {
       repeat(waiting.takeAll());
     } else if (!applier.rollbacks.showsState()) {
@@ -69,7 +69,7 @@ public final class QueryRunner {
   }
 
   void runBarriers() {
-    if (applier.refusesReads() || applier.rollbacks.showsState()) {
+    if (applier.phase().refusesRequests() || applier.rollbacks.showsState()) {
       barriers.forEach(this::run);
       barriers.clear();
     }

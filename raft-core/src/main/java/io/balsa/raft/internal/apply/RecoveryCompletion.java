@@ -173,8 +173,7 @@ public final class RecoveryCompletion {
 
   private void publish(Publisher publisher, ThreadState clean) throws IOException {
     List<Entry> configurations = store.recovered().configurations();
-    Configuration members =
-        Configuration.fromBytes(configurations.get(configurations.size() - 1).data());
+    Configuration members = Configuration.fromBytes(configurations.getLast().data());
     LogPosition first =
         Succession.firstPosition(store.recovered().last(), settings.environment().wallClock());
     RandomGenerator random = settings.environment().random();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a skipped command out of everything that a replica shows. It tells the {@link Applier}
  * which entries it may execute, and when the state may be read or captured. Confined to the apply
- * thread, except for the public methods.
+ * thread, except for the volatile fields.
  *
  * <ul>
  *   <li>A replica that has <i>halted</i> only looks at the later entries. When it finds the {@link
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 @NullMarked
-public final class Rollbacks {
+final class Rollbacks {
 
   private volatile @Nullable Halt halt;
 
@@ -50,27 +50,31 @@ public final class Rollbacks {
   private volatile boolean hasCommandsOfOthers;
 
   /** Returns the command at which this replica waits for the decision of the leader, or null. */
-  public @Nullable Halt halt() {
+  @Nullable Halt halt() {
     return halt;
   }
 
   /** Returns whether the replica has halted, or has not finished its rollback. */
-  public boolean isPaused() {
-    return halt != null || isReplaying; // in this order, because a halt turns into a replay
+  boolean isPaused() {
+    return halt != null || isReplaying;
+  }
+
+  boolean isReplaying() {
+    return isReplaying;
   }
 
   /** Returns whether the state may contain a command that the members have skipped. */
-  public boolean isOutsider() {
+  boolean isOutsider() {
     return hasCommandsOfOthers;
   }
 
   /** Returns whether the state may be read and captured. */
-  public boolean showsState() {
+  boolean showsState() {
     return !isPaused() && !hasCommandsOfOthers;
   }
 
   /** Returns whether a restart from a snapshot could meet a command that is or will be skipped. */
-  public boolean needsMark(long snapshotIndex) {
+  boolean needsMark(long snapshotIndex) {
     return hasOldMark || halt != null || snapshotIndex < lastSkip.index();
   }
 

@@ -43,7 +43,7 @@ final class RunnerQueue {
     PooledRunner polled = line.poll();
     size = fast.size() + slow.size();
     if (polled != null) {
-      long nanos = Math.max(MIN_NANOS, Math.min(polled.recentNanos, MAX_NANOS));
+      long nanos = Math.clamp(polled.recentNanos, MIN_NANOS, MAX_NANOS);
       fastNanos = line == slow ? nanos : Math.max(0, fastNanos - nanos);
     }
     return polled;

@@ -119,12 +119,14 @@ public final class DiskReader {
       }
     }
     for (Task task : taken) {
-      if (task instanceof Read entries) {
-        disk.beginRead();
-        loop.put(read(entries));
-      } else if (task instanceof Chunk chunk
-          && (chunk == lastOf.get(chunk.receiver) || !chunk.isForPeer())) {
-        readChunk(chunk);
+      switch (task) {
+        case Read entries -> {
+          disk.beginRead();
+          loop.put(read(entries));
+        }
+        case Chunk chunk when chunk == lastOf.get(chunk.receiver) || !chunk.isForPeer() ->
+            readChunk(chunk);
+        case Chunk _ -> {} // the peer has asked for another one since
       }
       disk.endRead();
     }

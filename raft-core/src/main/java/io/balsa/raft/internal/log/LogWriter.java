@@ -118,23 +118,21 @@ public final class LogWriter {
     Task.MarkHalt halt = null;
     boolean inspects = false;
     while (bytes < fsyncBytes && !queue.isEmpty()) {
-      Task task = queue.remove();
-      if (task instanceof Task.Write write) {
-        saves.add(write.save());
-        bytes += Entry.size(write.save().entries());
-      } else if (task instanceof Task.Compact compact) {
-        compactionIndex = compact.index();
-      } else if (task instanceof Task.MarkDiverged mark) {
-        divergence = mark.problem();
-      } else if (task instanceof Task.MarkHalt mark) {
-        halt = mark;
-      } else if (task instanceof Task.Inspect) {
-        inspects = true;
-      } else {
-        saves.clear(); // they were issued before the failure
-        compactionIndex = 0;
-        halt = null;
-        reopen();
+      switch (queue.remove()) {
+        case Task.Write write -> {
+          saves.add(write.save());
+          bytes += Entry.size(write.save().entries());
+        }
+        case Task.Compact compact -> compactionIndex = compact.index();
+        case Task.MarkDiverged mark -> divergence = mark.problem();
+        case Task.MarkHalt mark -> halt = mark;
+        case Task.Inspect _ -> inspects = true;
+        case Task.Reopen _ -> {
+          saves.clear(); // they were issued before the failure
+          compactionIndex = 0;
+          halt = null;
+          reopen();
+        }
       }
     }
     long startedAt = measurements.now();
@@ -228,7 +226,7 @@ public final class LogWriter {
         measurements.synced(nanos);
         disk.synced(nanos);
         lostWriteDetector.afterWrite(saves);
-        loop.put(new LoopEvent.Persisted(store, saves.get(saves.size() - 1).token()));
+        loop.put(new LoopEvent.Persisted(store, saves.getLast().token()));
       });
     }
     disk.endWrite();

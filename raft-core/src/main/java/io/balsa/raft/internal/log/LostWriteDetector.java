@@ -56,7 +56,7 @@ final class LostWriteDetector {
         setLast(save.snapshot().last());
       }
       if (!save.entries().isEmpty()) {
-        setLast(save.entries().get(save.entries().size() - 1).position());
+        setLast(save.entries().getLast().position());
       }
     }
   }

@@ -81,7 +81,7 @@ public final class BatchGatherer {
     if (stage == Stage.SYNCING && Math.max(persistedIndex, commitIndex) >= lastIndex) {
       stage = Stage.COMMITTING;
       syncNanos = now - appendedAt;
-      long rounded = (syncNanos + TIMER_NANOS - 1) / TIMER_NANOS * TIMER_NANOS;
+      long rounded = Math.ceilDiv(syncNanos, TIMER_NANOS) * TIMER_NANOS;
       deadline = now + Math.min(rounded, MAX_WAIT_NANOS);
     }
     if (stage == Stage.COMMITTING && commitIndex >= lastIndex) {

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *       quorum then confirms the read instead.
  * </ul>
  */
-public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
+public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
   /** The approximate memory of a waiting read, in bytes. */
   public static final long BYTES = 256;
 

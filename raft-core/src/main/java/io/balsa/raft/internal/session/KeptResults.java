@@ -3,8 +3,8 @@ package io.balsa.raft.internal.session;
 import io.balsa.raft.internal.support.ByteBudget;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +25,11 @@ public final class KeptResults {
   private record Key(Share share, long session, long sequence) {}
 
   private final long limit;
-  private final Map<Key, byte[]> results = new LinkedHashMap<>();
+  private final SequencedMap<Key, byte[]> results = new LinkedHashMap<>();
   private long bytes;
 
   /** The commands with large results, the oldest first, and the size of these results. */
-  private final Set<Key> largeResults = new LinkedHashSet<>();
+  private final SequencedSet<Key> largeResults = new LinkedHashSet<>();
 
   private long largeBytes;
 
@@ -57,7 +57,7 @@ public final class KeptResults {
       largeBytes += size;
     }
     while (bytes > limit) {
-      remove((largeBytes > limit / 2 ? largeResults : results.keySet()).iterator().next());
+      remove((largeBytes > limit / 2 ? largeResults : results.sequencedKeySet()).getFirst());
     }
   }
 

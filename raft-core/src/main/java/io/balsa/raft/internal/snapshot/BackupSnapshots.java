@@ -3,7 +3,7 @@ package io.balsa.raft.internal.snapshot;
 import io.balsa.raft.internal.event.Mailbox;
 import io.balsa.raft.internal.store.LogStore;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ final class BackupSnapshots {
   private final Mailbox<SnapshotWorker.Task> worker;
 
   /** In the order of the last read. */
-  private final Map<UUID, Long> keptUntil = new LinkedHashMap<>(4, 0.75f, true);
+  private final SequencedMap<UUID, Long> keptUntil = new LinkedHashMap<>(4, 0.75f, true);
 
   BackupSnapshots(LogStore log, Mailbox<SnapshotWorker.Task> worker) {
     this.log = log;
@@ -38,7 +38,7 @@ final class BackupSnapshots {
   void taken(UUID id, long nanoTime) {
     if (keptUntil.put(id, nanoTime + KEPT_NANOS) == null) {
       if (keptUntil.size() > MAX_KEPT) {
-        keptUntil.remove(keptUntil.keySet().iterator().next());
+        keptUntil.pollFirstEntry();
       }
       update();
     }

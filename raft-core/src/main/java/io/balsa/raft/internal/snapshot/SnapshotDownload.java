@@ -171,7 +171,7 @@ public final class SnapshotDownload {
   }
 
   private void setTimeout(long ticks) {
-    timeout = Math.max(minTimeout, Math.min(ticks, MAX_TIMEOUT * minTimeout));
+    timeout = Math.clamp(ticks, minTimeout, MAX_TIMEOUT * minTimeout);
   }
 
   public void onChunkWanted(LoopEvent.ChunkWanted event, long now) {

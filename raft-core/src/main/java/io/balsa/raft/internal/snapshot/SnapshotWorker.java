@@ -18,6 +18,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -91,12 +92,12 @@ public final class SnapshotWorker {
   }
 
   private void handle(Task task) {
-    if (task instanceof Task.Keep keep) {
-      keep(keep);
-    } else if (task instanceof Task.Release release) {
-      Applier.closeCapture(release.image, events);
-    } else {
-      loop.put(execute(task));
+    switch (task) {
+      case Task.Keep keep -> keep(keep);
+      case Task.Release release -> Applier.closeCapture(release.image, events);
+      case Task.Take take -> report(task, () -> take(take));
+      case Task.Receive receive -> report(task, () -> receive(receive));
+      case Task.Chunk chunk -> report(task, () -> receive(chunk));
     }
   }
 
@@ -109,31 +110,39 @@ public final class SnapshotWorker {
     }
   }
 
-  private LoopEvent execute(Task task) {
+  private void report(Task task, Callable<LoopEvent> work) {
+    LoopEvent outcome;
     try {
-      if (task instanceof Task.Take take) {
-        long startedAt = measurements.now();
-        SnapshotMetadata snapshot = write(take);
-        measurements.wroteSnapshot(startedAt);
-        return new LoopEvent.SnapshotTaken(task.log(), snapshot);
-      }
-      if (task instanceof Task.Receive receive) {
-        closeReceiver();
-        receiver = receive.log.snapshots().receive(receive.snapshot);
-        receiving = receive.snapshot.id();
-        return progress(task.log(), receive.snapshot);
-      }
-      Task.Chunk chunk = (Task.Chunk) task;
-      if (chunk.snapshot.id().equals(receiving) && chunk.offset == receiver.received()) {
-        receiver.write(chunk.bytes);
-      }
-      return progress(task.log(), chunk.snapshot);
+      outcome = work.call();
     } catch (Exception e) {
       closeReceiver();
-      return task instanceof Task.Take
-          ? new LoopEvent.SnapshotFailed(task.log(), e)
-          : new LoopEvent.ReceiveFailed(task.log(), e);
+      outcome =
+          task instanceof Task.Take
+              ? new LoopEvent.SnapshotFailed(task.log(), e)
+              : new LoopEvent.ReceiveFailed(task.log(), e);
     }
+    loop.put(outcome);
+  }
+
+  private LoopEvent take(Task.Take task) throws IOException {
+    long startedAt = measurements.now();
+    SnapshotMetadata snapshot = write(task);
+    measurements.wroteSnapshot(startedAt);
+    return new LoopEvent.SnapshotTaken(task.log, snapshot);
+  }
+
+  private LoopEvent receive(Task.Receive task) throws IOException {
+    closeReceiver();
+    receiver = task.log.snapshots().receive(task.snapshot);
+    receiving = task.snapshot.id();
+    return progress(task.log, task.snapshot);
+  }
+
+  private LoopEvent receive(Task.Chunk chunk) throws IOException {
+    if (chunk.snapshot.id().equals(receiving) && chunk.offset == receiver.received()) {
+      receiver.write(chunk.bytes);
+    }
+    return progress(chunk.log, chunk.snapshot);
   }
 
   /** Writes and publishes a capture. Other threads may call this only before the first poll. */

@@ -24,7 +24,7 @@ public record Deadlines(LongSupplier nanoTime, Duration timeout) {
    * @throws IllegalArgumentException if it is not positive or exceeds 7 days
    */
   public static Duration check(Duration timeout) {
-    if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(LONGEST) > 0) {
+    if (!timeout.isPositive() || timeout.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(
           "request timeout must be positive and at most 7 days: " + timeout);
     }

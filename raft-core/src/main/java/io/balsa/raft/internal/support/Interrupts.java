@@ -41,8 +41,10 @@ public final class Interrupts {
    * @param interrupt the action
    */
   public static void sendAsync(Runnable interrupt) {
-    Thread thread = new Thread(null, interrupt, "balsa-interrupt", 0, false);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform()
+        .daemon()
+        .name("balsa-interrupt")
+        .inheritInheritableThreadLocals(false)
+        .start(interrupt);
   }
 }

@@ -258,7 +258,7 @@ class ApplierTest {
             new Entry(1, 3, EntryType.CHECKPOINT, other)),
         null);
     applier.poll();
-    assertThat(applier.isSuspended()).isTrue();
+    assertThat(applier.phase().isSuspended()).isTrue();
     applier.restore(log, snapshots.install(5));
     apply(6, 7);
     applier.poll();

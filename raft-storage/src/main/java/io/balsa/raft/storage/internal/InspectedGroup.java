@@ -94,7 +94,7 @@ public final class InspectedGroup {
   private void readConfiguration() {
     List<Entry> configurations = recovered.configurations();
     if (!configurations.isEmpty()) {
-      byte[] latest = configurations.get(configurations.size() - 1).data();
+      byte[] latest = configurations.getLast().data();
       configuration = Configuration.fromBytes(latest);
     }
   }

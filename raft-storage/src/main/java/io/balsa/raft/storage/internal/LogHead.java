@@ -63,7 +63,7 @@ record LogHead(
         terms.removeIf(first -> first.index() >= entry.index());
         changes.removeIf(index -> index >= entry.index());
       }
-      if (terms.isEmpty() || terms.get(terms.size() - 1).term() != entry.term()) {
+      if (terms.isEmpty() || terms.getLast().term() != entry.term()) {
         terms.add(entry.position());
       }
       if (entry.type() == EntryType.CONFIGURATION) {

@@ -124,7 +124,7 @@ public final class SnapshotReader extends InputStream {
 
   @Override
   public int available() {
-    long blocks = (size - offset + SnapshotFormat.BLOCK - 1) / SnapshotFormat.BLOCK;
+    long blocks = Math.ceilDiv(size - offset, SnapshotFormat.BLOCK);
     long bytes = block.remaining() + size - offset - blocks * SnapshotFormat.CRC;
     return (int) Math.min(bytes, Integer.MAX_VALUE);
   }

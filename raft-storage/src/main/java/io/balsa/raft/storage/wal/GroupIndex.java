@@ -182,7 +182,7 @@ public final class GroupIndex {
 
   /** Returns the position of the last entry, {@code start} if there is none. */
   LogPosition last(LogPosition start) {
-    return runs.isEmpty() ? start : end(runs.get(runs.size() - 1));
+    return runs.isEmpty() ? start : end(runs.getLast());
   }
 
   private static LogPosition end(Run run) {

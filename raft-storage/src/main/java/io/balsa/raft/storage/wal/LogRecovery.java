@@ -85,7 +85,7 @@ public final class LogRecovery {
    */
   public RecoveredEnd recover(List<Long> numbers) throws IOException {
     first = firstAfterGap(numbers);
-    long last = numbers.get(numbers.size() - 1);
+    long last = numbers.getLast();
     for (long number = first; number <= last; number++) {
       begin(header(number));
       read(number, number == last);

@@ -115,7 +115,7 @@ final class SegmentCleaner {
 
   private void step() throws IOException {
     long written = appender.bytes() - bytesAfterStep;
-    isCopied = copyForward(Math.max(STEP, Math.min(2 * written, MAX_STEP)));
+    isCopied = copyForward(Math.clamp(2 * written, STEP, MAX_STEP));
     bytesAfterStep = appender.bytes();
   }
 

@@ -22,11 +22,11 @@ import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.records.RandomRecords;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -235,7 +235,7 @@ class PermissionsTest {
   void se04_tableHasAllRequests() {
     assertThat(
             Stream.of(ClientRequest.class, AdminOperation.class)
-                .flatMap(kind -> Arrays.stream(kind.getPermittedSubclasses()))
+                .flatMap(RandomRecords::records)
                 .map(Class::getName))
         .filteredOn(name -> !name.equals(ClientRequest.Execute.class.getName()))
         .containsExactlyInAnyOrderElementsOf(

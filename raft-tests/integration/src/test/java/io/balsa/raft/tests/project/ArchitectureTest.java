@@ -65,6 +65,7 @@ class ArchitectureTest {
               ".internal.apply",
               ".internal.log",
               ".internal.snapshot",
+              ".internal.replicas",
               ".internal",
               ".internal.host"),
           "storage",

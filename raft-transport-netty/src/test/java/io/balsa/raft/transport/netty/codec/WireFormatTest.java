@@ -62,7 +62,7 @@ class WireFormatTest {
   private static void compare(Class<?> type, Descriptor message) {
     if (type.isSealed()) {
       List<Class<?>> choices = WireTypes.CHOICES.get(type);
-      assertThat(choices).containsExactlyInAnyOrder(type.getPermittedSubclasses());
+      assertThat(choices).containsExactlyInAnyOrderElementsOf(RandomRecords.records(type).toList());
       for (Class<?> choice : choices) {
         FieldDescriptor field = message.findFieldByNumber(choices.indexOf(choice) + 1);
         if (choice == Packet.Raft.class) {

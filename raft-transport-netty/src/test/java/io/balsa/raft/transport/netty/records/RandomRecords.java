@@ -61,7 +61,8 @@ public final class RandomRecords {
     return Stream.of(type.cast(record(record, seed, null)));
   }
 
-  private static Stream<Class<?>> records(Class<?> type) {
+  /** Returns the records of a sealed type. */
+  public static Stream<Class<?>> records(Class<?> type) {
     return type.isRecord()
         ? Stream.of(type)
         : Stream.of(type.getPermittedSubclasses())

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal;
+package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.model.LogPosition;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * Confined to the event loop.
  */
 @NullMarked
-final class SkipRules {
+public final class SkipRules {
   /** An entry up to here may have reached a process that can no longer report. */
   private long distrustedIndex;
 
@@ -21,7 +21,7 @@ final class SkipRules {
   private LogPosition decision = new LogPosition(0, 0);
 
   /** A connection has ended, at a time when the log ended at an index. */
-  void onDisconnected(long lastIndex) {
+  public void onDisconnected(long lastIndex) {
     distrustedIndex = Math.max(distrustedIndex, lastIndex);
   }
 
@@ -31,7 +31,8 @@ final class SkipRules {
    *
    * @param reports for each member, the index at which it has halted, or 0
    */
-  boolean permitsSkip(LogPosition command, long term, long configurationIndex, List<Long> reports) {
+  public boolean permitsSkip(
+      LogPosition command, long term, long configurationIndex, List<Long> reports) {
     // A member that has not reported may have the fix, and serve reads.
     boolean allHaveThrown = reports.stream().allMatch(index -> index == command.index());
     // An earlier leader may have answered the caller.
@@ -44,7 +45,7 @@ final class SkipRules {
     return allHaveThrown && isOfThisTerm && hasSameProcesses && hasSameMembers && isUndecided;
   }
 
-  void onAppended(long command, LogPosition skip) {
+  public void onAppended(long command, LogPosition skip) {
     skippedIndex = command;
     decision = skip;
   }
@@ -53,7 +54,7 @@ final class SkipRules {
    * Returns whether another node may learn the commit index. A member that has restarted since its
    * report would conclude from an index before the skip that it may execute the command.
    */
-  boolean permitsReadIndex(long term, long commitIndex) {
+  public boolean permitsReadIndex(long term, long commitIndex) {
     return term != decision.term() || commitIndex >= decision.index();
   }
 }

@@ -1,15 +1,20 @@
-package io.balsa.raft.internal;
+package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Halt;
 import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.internal.apply.UndoneCommands;
+import io.balsa.raft.internal.event.Mailbox;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.log.LogWriter;
-import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.settings.NodeSettings;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.Configuration;
 import java.io.IOException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event loop's part in undoing a command that has thrown: the mark on the disk, and the time
@@ -20,9 +25,11 @@ import org.jspecify.annotations.NullMarked;
  * snapshot contains each skip.
  */
 @NullMarked
-final class HaltCoordinator {
-  private final NodeContext context;
+public final class HaltCoordinator {
+  private final NodeSettings settings;
   private final Applier applier;
+  private final Mailbox<LogWriter.Task> writer;
+  private final Link link;
 
   /** Whether the mark exists, or will when {@link #isWriting} has ended. */
   private boolean isMarked;
@@ -30,17 +37,19 @@ final class HaltCoordinator {
   private boolean isWriting;
   private boolean needsCommitIndex;
 
-  HaltCoordinator(NodeContext context) {
-    this.context = context;
-    applier = context.applier();
+  public HaltCoordinator(
+      NodeSettings settings, Applier applier, Mailbox<LogWriter.Task> writer, Link link) {
+    this.settings = settings;
+    this.applier = applier;
+    this.writer = writer;
+    this.link = link;
   }
 
   /** Reads the mark of an earlier process, before the apply thread starts. */
-  void start(LogStore store) throws IOException {
+  public void start(LogStore store, Predicate<Configuration> namesThisNode) throws IOException {
     isMarked = store.hasHaltMark();
     needsCommitIndex = isMarked || replaysSkips(store);
-    Identity self = store.identity();
-    applier.start(configuration -> Membership.names(configuration, self), needsCommitIndex);
+    applier.start(namesThisNode, needsCommitIndex);
   }
 
   /** An operator may have removed the snapshot that has ended the mark. */
@@ -48,15 +57,15 @@ final class HaltCoordinator {
     return !applier.replica().isOnDisk()
         && store.snapshots().latest() == null
         && store.recovered().start().index() == 0
-        && !Skip.findAll(store, 1, context.settings().limits().batchBytes()).isEmpty();
+        && !Skip.findAll(store, 1, settings.limits().batchBytes()).isEmpty();
   }
 
   /** Returns whether the mark of an earlier process waits for a leader. */
-  boolean needsCommitIndex() {
+  public boolean needsCommitIndex() {
     return needsCommitIndex;
   }
 
-  void onConfirmed(long commitIndex) {
+  public void onConfirmed(long commitIndex) {
     if (needsCommitIndex) {
       needsCommitIndex = false;
       applier.confirm(commitIndex);
@@ -64,12 +73,12 @@ final class HaltCoordinator {
   }
 
   /** Writes or removes the mark if that is due. */
-  void updateMark(Raft raft) {
+  public void updateMark(Raft raft) {
     long snapshot = raft.snapshot() == null ? 0 : raft.snapshot().index();
     boolean isWanted =
         isMarked
-            ? applier.rollbacks.needsMark(snapshot) || snapshot > raft.persistedIndex()
-            : applier.rollbacks.halt() != null;
+            ? applier.needsMark(snapshot) || snapshot > raft.persistedIndex()
+            : applier.halt() != null;
     if (isWanted != isMarked && !isWriting) {
       isMarked = isWanted;
       isWriting = true;
@@ -78,40 +87,40 @@ final class HaltCoordinator {
   }
 
   /** A failure of the storage may have lost the write. */
-  void repeatWrite() {
+  public void repeatWrite() {
     if (isWriting) {
-      context.writer().put(new LogWriter.Task.MarkHalt(isMarked));
+      writer.put(new LogWriter.Task.MarkHalt(isMarked));
     }
   }
 
-  void onMarked() {
+  public void onMarked() {
     isWriting = false;
   }
 
-  boolean hasMark() {
+  public boolean hasMark() {
     return isMarked || isWriting;
   }
 
   /** Returns the index for the report to the leader, or 0. */
-  long haltedAt() {
-    Halt halt = applier.rollbacks.halt();
+  public long haltedAt() {
+    Halt halt = applier.halt();
     return halt != null && isMarked && !isWriting ? halt.command().index() : 0;
   }
 
-  /** Counts the time in which a retry could be undone. */
-  void expireRefusals(Driver driver, long ticks) {
+  /** Counts the time in which a retry could be undone. {@code raft} is null without a log. */
+  public void expireRefusals(@Nullable Raft raft, long ticks) {
     UndoneCommands undone = applier.undone();
     if (undone.isEmpty()) {
       return;
-    } else if (!(driver instanceof RunningDriver running) || isMemberDown(running.raft)) {
+    } else if (raft == null || isMemberDown(raft)) {
       undone.onMemberDown();
-    } else if (!applier.rollbacks.isPaused()) {
-      undone.elapse(ticks * context.settings().tickNanos());
+    } else if (!applier.phase().isPaused()) {
+      undone.elapse(ticks * settings.tickNanos());
     }
   }
 
   private boolean isMemberDown(Raft raft) {
-    return !context.link().unreachablePeers().isEmpty()
+    return !link.unreachablePeers().isEmpty()
         || raft.followers().stream().anyMatch(f -> f.silentTicks() >= raft.electionTicks());
   }
 }

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal;
+package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.monitor.Measurements;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * only reports a difference. A replica stops itself later, when it applies a checkpoint entry with
  * the hashes of the majority, and its own differ.
  */
-final class ReplicaComparison {
+public final class ReplicaComparison {
   private final Measurements measurements;
 
   /** The latest difference of each member that has one. */
@@ -30,11 +30,11 @@ final class ReplicaComparison {
   /** The latest checkpoint whose difference the metrics have counted. */
   private long countedIndex;
 
-  ReplicaComparison(Measurements measurements) {
+  public ReplicaComparison(Measurements measurements) {
     this.measurements = measurements;
   }
 
-  void compare(Checkpoint own, Map<NodeId, ReplicaReport> reports) {
+  public void compare(Checkpoint own, Map<NodeId, ReplicaReport> reports) {
     if (own.index() != latest.index()) {
       previous = latest;
     }
@@ -91,7 +91,7 @@ final class ReplicaComparison {
   }
 
   /** Describes the present differences of one kind, or returns an empty string. */
-  String detail(Condition condition) {
+  public String detail(Condition condition) {
     if (differing.isEmpty()) {
       return ""; // the usual case, at each tick of each group
     }
@@ -105,17 +105,17 @@ final class ReplicaComparison {
     return differs(member) && differing.get(member).condition() == condition;
   }
 
-  boolean differs(NodeId member) {
+  public boolean differs(NodeId member) {
     return differing.containsKey(member);
   }
 
   /** Forgets the difference of a member, which may return with another release. */
-  void onDisconnected(NodeId member) {
+  public void onDisconnected(NodeId member) {
     differing.remove(member);
   }
 
   /** Forgets the members, because this node does not lead. */
-  void clear() {
+  public void clear() {
     differing.clear();
   }
 }
