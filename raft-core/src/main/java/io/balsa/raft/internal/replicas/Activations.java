@@ -13,7 +13,6 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeEvent.Kind;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * {@link LogFormat}. A <i>version</i> numbers the behavior of the state machine, and all replicas
  * switch to a new one at the same entry.
  */
-@NullMarked
 public final class Activations {
   private final int ownVersion;
   private final ReplicaView state;

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * for the previous one, so that every replica can compare its own. Without a digest, it also
  * contains the hash of the contents of their results.
  */
-@NullMarked
 public final class CheckpointWriter {
   /** The number of report periods after which a checkpoint without a majority is skipped. */
   private static final int MAX_PERIODS = 10;

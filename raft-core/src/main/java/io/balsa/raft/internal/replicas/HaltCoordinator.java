@@ -13,7 +13,6 @@ import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
 import java.io.IOException;
 import java.util.function.Predicate;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * the command before it knows the decision. The mark ends when the node no longer halts, and its
  * snapshot contains each skip.
  */
-@NullMarked
 public final class HaltCoordinator {
   private final NodeSettings settings;
   private final Applier applier;

@@ -12,14 +12,12 @@ import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.Role;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Appends the entries that a leader writes on its own behalf to one open log. It decides on each
  * only once it has applied the last one, and the entries of earlier leaders. Otherwise it would not
  * know the active version, or that an operator has prevented the activation of later versions.
  */
-@NullMarked
 public final class OwnEntries {
   final Raft raft;
   private final Applier applier;

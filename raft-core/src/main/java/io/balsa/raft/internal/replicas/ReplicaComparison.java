@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.replicas;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.protocol.Packet.Checkpoint;
@@ -98,11 +100,12 @@ public final class ReplicaComparison {
     List<NodeId> members = differing.keySet().stream().filter(id -> has(id, condition)).toList();
     return members.isEmpty()
         ? ""
-        : "between this leader and " + members + ", " + differing.get(members.get(0)).detail();
+        : "between this leader and %s, %s"
+            .formatted(members, requireNonNull(differing.get(members.getFirst())).detail());
   }
 
   private boolean has(NodeId member, Condition condition) {
-    return differs(member) && differing.get(member).condition() == condition;
+    return differing.containsKey(member) && differing.get(member).condition() == condition;
   }
 
   public boolean differs(NodeId member) {

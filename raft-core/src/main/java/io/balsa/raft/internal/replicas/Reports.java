@@ -6,14 +6,12 @@ import io.balsa.raft.model.NodeId;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest report of each member to this leader. Reports may be lost: they are sent periodically,
  * and a new leader begins without any.
  */
-@NullMarked
 public final class Reports {
   private final Map<NodeId, Packet.ReplicaReport> byMember = new TreeMap<>();
 

@@ -2,7 +2,6 @@ package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.model.LogPosition;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides whether the leader may skip a command that has thrown. That is safe only if nobody has
@@ -10,7 +9,6 @@ import org.jspecify.annotations.NullMarked;
  * that: a fix may have been rolled out and back. See docs/decisions/0016-commands-that-throw.md.
  * Confined to the event loop.
  */
-@NullMarked
 public final class SkipRules {
   /** An entry up to here may have reached a process that can no longer report. */
   private long distrustedIndex;
