@@ -17,7 +17,7 @@ updates:
         patterns: ['*']
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule:
       interval: monthly
     groups:

@@ -13,15 +13,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the latest release
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/setup-build
       - run: sudo apt-get -qq update && sudo apt-get -qq install -y strace
       - run: sudo sysctl kernel.yama.ptrace_scope=0 # lets strace attach to a node
       - run: .ci/check-null-marked
@@ -29,7 +25,7 @@ jobs:
       - run: .ci/check-api
       - run: raft-tests/integration/mutants.sh --check
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: '**/target/*-reports'
@@ -38,19 +34,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - uses: actions/setup-node@v4
+      - uses: ./.github/actions/setup-build
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: .ci/site
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: docs/.vitepress/dist
 
@@ -59,14 +51,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/setup-build
       - run: gpg --batch --passphrase '' --quick-gen-key rehearsal@example.invalid ed25519 sign 1d
       - run: .ci/set-version 999.0.0
       - run: .ci/bundle -DskipTests
@@ -80,18 +68,14 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/setup-build
       - run: ./mvnw -q -Pcounter-cluster -pl raft-examples -am
       - run: ./mvnw -B verify
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.os }}
           path: '**/target/*-reports'
@@ -111,4 +95,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -13,17 +13,13 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/setup-build
       - run: mvn -B verify -Pfull -pl raft-tests/integration -am -Dgroups=timing -Dtest.excluded.groups= -Dtest.forks=1
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: '**/target/*-reports'
@@ -36,13 +32,9 @@ jobs:
       matrix:
         workload: [registers, locks, map]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: ./.github/actions/setup-build
       # Each run uses new seeds.
       - run: raft-tests/integration/campaign.sh --minutes 60 --workload ${{ matrix.workload }} --first ${{ github.run_number }}000000
