@@ -6,6 +6,7 @@ import io.balsa.raft.cli.offline.BackupDirectory;
 import io.balsa.raft.cli.output.ExitCode;
 import io.balsa.raft.cli.output.Output;
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.Backup;
@@ -110,8 +111,7 @@ final class BackupCommand implements Callable<Integer> {
         showProgress(i, groups.size(), "saved", backup, source.node(), output);
         saved++;
       } catch (RaftException | CompletionException | StorageException e) {
-        Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-        problems.add("group " + group + " was not saved: " + cause.getMessage());
+        problems.add("group " + group + " was not saved: " + Throwables.unwrap(e).getMessage());
       }
     }
     directory.finish(problems);

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
@@ -56,7 +57,7 @@ public final class ClusterPage implements AutoCloseable {
   private final HostsWatch hosts;
 
   /** The groups that browsers show, the latest last. */
-  private final Map<String, ClusterWatch> watches = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<String, ClusterWatch> watches = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The group of the hosts if they ran exactly one at their last response, or null. */
   private String onlyGroup;
@@ -197,8 +198,7 @@ public final class ClusterPage implements AutoCloseable {
             key ->
                 new ClusterWatch(key, nodes, node -> connector.apply(node, key), System::nanoTime));
     if (watches.size() > MAX_WATCHES) {
-      String oldest = watches.keySet().iterator().next();
-      watches.remove(oldest).close();
+      watches.pollFirstEntry().getValue().close();
     }
     try {
       watch.refresh();

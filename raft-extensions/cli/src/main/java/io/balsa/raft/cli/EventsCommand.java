@@ -55,7 +55,7 @@ final class EventsCommand implements Callable<Integer> {
   /** The clock of a node can be wrong by hours, and its events would otherwise be missing. */
   private static void printIfOld(
       NodeId node, List<NodeEvent> events, Instant begin, Output output) {
-    Instant latest = events.isEmpty() ? begin : events.get(events.size() - 1).time();
+    Instant latest = events.isEmpty() ? begin : events.getLast().time();
     if (latest.isBefore(begin)) {
       output.print(
           "the latest event of %s is from %s by its own clock".formatted(node, latest),

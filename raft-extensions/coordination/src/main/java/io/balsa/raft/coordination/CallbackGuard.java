@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.Throwables;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -54,7 +55,7 @@ record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
       CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
     future.handle((value, failure) -> {
       try {
-        Throwable cause = DependentFuture.unwrap(failure);
+        Throwable cause = failure == null ? null : Throwables.unwrap(failure);
         if (cause instanceof Error error) {
           throw error; // an earlier stage has caught it
         }

@@ -43,8 +43,10 @@ final class DelayedTasks {
   }
 
   private Thread newThread(Runnable worker) {
-    Thread thread = new Thread(null, () -> guard.run(worker), "balsa-coordination", 0, false);
-    thread.setDaemon(true);
-    return thread;
+    return Thread.ofPlatform()
+        .daemon()
+        .name("balsa-coordination")
+        .inheritInheritableThreadLocals(false)
+        .unstarted(() -> guard.run(worker));
   }
 }

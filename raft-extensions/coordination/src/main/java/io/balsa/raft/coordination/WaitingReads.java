@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ final class WaitingReads {
   private final Map<Integer, Set<Wait<?>>> byTopic = new HashMap<>();
 
   /** Those of them without a check under way, the oldest first. */
-  private final Set<Wait<?>> idle = new LinkedHashSet<>();
+  private final SequencedSet<Wait<?>> idle = new LinkedHashSet<>();
 
   /** The idle queries that may have missed a change. */
   private final Set<Wait<?>> unchecked = new LinkedHashSet<>();
@@ -172,7 +173,7 @@ final class WaitingReads {
     if (!isFillingPlaces) {
       return null;
     }
-    Wait<?> oldest = idle.iterator().next();
+    Wait<?> oldest = idle.getFirst();
     remove(oldest);
     freePlaces--;
     return oldest;

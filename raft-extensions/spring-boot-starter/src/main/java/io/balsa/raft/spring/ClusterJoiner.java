@@ -34,7 +34,8 @@ final class ClusterJoiner {
   private final @Nullable Tls tls;
   private final BackgroundLogger log;
 
-  private final Thread thread = new Thread(this::run, "balsa-join");
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("balsa-join").unstarted(this::run);
   private volatile boolean isClosed;
 
   /** Starts to observe a node. */
@@ -46,7 +47,6 @@ final class ClusterJoiner {
     this.tls = tls;
     log = new BackgroundLogger(ClusterJoiner.class).limited(self.id().value(), System::nanoTime);
     thread.setUncaughtExceptionHandler((ended, cause) -> fail(cause));
-    thread.setDaemon(true);
     thread.start();
   }
 

@@ -43,7 +43,7 @@ final class LogReplay<M extends StateMachine> {
 
   void run(RecordedLog log) {
     List<Step> steps = log.steps();
-    CommandContext end = steps.get(steps.size() - 1).entry().context();
+    CommandContext end = steps.getLast().entry().context();
     if (end.version() > contract.version()) {
       throw new AssertionError(
           "%s has version %d, but version() is %d: a release must not lower its version"

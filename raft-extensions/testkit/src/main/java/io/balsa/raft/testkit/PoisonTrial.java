@@ -79,9 +79,7 @@ final class PoisonTrial<M extends StateMachine> {
   /** Makes the calls on a daemon thread, because an endless loop cannot be stopped. */
   private void watch(String input, Calls calls) throws InterruptedException {
     FutureTask<Boolean> task = new FutureTask<>(() -> runAndClose(calls));
-    Thread thread = new Thread(task, "balsa-contract");
-    thread.setDaemon(true);
-    thread.start();
+    Thread thread = Thread.ofPlatform().daemon().name("balsa-contract").start(task);
     try {
       while (!task.isDone()) {
         if (System.nanoTime() - step.startNanos > CALL_LIMIT.toNanos()) {

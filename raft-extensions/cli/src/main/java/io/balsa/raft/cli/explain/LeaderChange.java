@@ -125,9 +125,7 @@ public final class LeaderChange {
     causes.forEach(cause -> evidence.add(new Evidence(former, cause)));
     evidence.add(new Evidence(former, end));
     if (!causes.isEmpty()) {
-      return "%s reported: %s. %s"
-          .formatted(former, causes.get(causes.size() - 1).text(), silence)
-          .strip();
+      return "%s reported: %s. %s".formatted(former, causes.getLast().text(), silence).strip();
     } else if (missing != null) {
       return silence;
     } else if (end.kind() == Kind.START) {
@@ -179,6 +177,6 @@ public final class LeaderChange {
         start = event;
       }
     }
-    return hasLed ? events.get(events.size() - 1) : start;
+    return hasLed ? events.getLast() : start;
   }
 }

@@ -1,9 +1,9 @@
 package io.balsa.raft.cli.view;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.support.Throwables;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -25,8 +25,7 @@ public final class FrozenNodes {
   }
 
   private void remember(String address, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof RaftException e
+    if (Throwables.unwrap(failure) instanceof RaftException e
         && e.getMessage().contains("no response to the handshake")) {
       timeouts.put(address, e);
     }

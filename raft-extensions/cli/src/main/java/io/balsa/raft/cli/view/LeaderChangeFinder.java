@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** Finds the groups whose leader has changed recently, in the events of one member of each. */
 public final class LeaderChangeFinder {
@@ -27,10 +29,10 @@ public final class LeaderChangeFinder {
   public static List<String> find(HostConnections hosts, HostsView view) {
     Instant begin = Instant.now().minus(RECENT);
     Map<String, Instant> changes = new HashMap<>();
-    List<GroupView> groups = view.groups().stream().filter(g -> g.leader() != null).toList();
-    for (int i = 0; i < groups.size(); i += BATCH) {
+    Stream<GroupView> groups = view.groups().stream().filter(g -> g.leader() != null);
+    for (List<GroupView> batch : groups.gather(Gatherers.windowFixed(BATCH)).toList()) {
       Map<String, CompletableFuture<List<NodeEvent>>> events = new HashMap<>();
-      for (GroupView group : groups.subList(i, Math.min(groups.size(), i + BATCH))) {
+      for (GroupView group : batch) {
         Replica leader = group.replica(group.leader());
         String address = (leader == null ? group.members().get(0) : leader).address();
         events.put(

@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.view;
 
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.status.NodeMetrics;
 import io.balsa.raft.status.NodeStatus;
@@ -8,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -79,12 +79,11 @@ public final class NodeWatch implements AutoCloseable {
   private boolean hasRestarted(List<NodeEvent> next) {
     return !events.isEmpty()
         && !next.isEmpty()
-        && next.get(0).time().isAfter(events.get(events.size() - 1).time());
+        && next.get(0).time().isAfter(events.getLast().time());
   }
 
   private synchronized Void fail(Throwable cause) {
-    Throwable reason = cause instanceof CompletionException ? cause.getCause() : cause;
-    failure = reason.getMessage();
+    failure = Throwables.unwrap(cause).getMessage();
     return null;
   }
 

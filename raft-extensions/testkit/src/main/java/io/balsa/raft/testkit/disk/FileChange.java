@@ -41,7 +41,7 @@ record FileChange(long sequence, long offset, int length, byte @Nullable [] data
 
   /** Returns the number of the last sector, plus one. */
   long endSector() {
-    return (offset + length + FileNode.SECTOR - 1) / FileNode.SECTOR;
+    return Math.ceilDiv(offset + length, FileNode.SECTOR);
   }
 
   /** Returns the number of sectors that contain the bytes. */

@@ -125,12 +125,12 @@ final class FileNode extends Node {
 
   /** Returns the number of sectors of a file of this size. */
   private static int sectors(long size) {
-    return (int) ((size + SECTOR - 1) / SECTOR);
+    return (int) Math.ceilDiv(size, SECTOR);
   }
 
   /** Returns the number of blocks of a file of this size. */
   private static int blocks(long size) {
-    return (int) ((size + Pages.PAGE - 1) / Pages.PAGE);
+    return (int) Math.ceilDiv(size, Pages.PAGE);
   }
 
   /** Keeps only the changes inside a range, and changes of the size. Returns the others. */

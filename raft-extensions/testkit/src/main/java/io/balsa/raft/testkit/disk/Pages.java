@@ -164,7 +164,7 @@ final class Pages {
   /** Shortens the file, or extends it with zeros. */
   void resize(long newSize) {
     if (newSize < size) {
-      int end = Math.toIntExact((newSize + PAGE - 1) / PAGE);
+      int end = Math.toIntExact(Math.ceilDiv(newSize, PAGE));
       for (int page = end; page < pages.length; page++) {
         pages[page] = null;
       }

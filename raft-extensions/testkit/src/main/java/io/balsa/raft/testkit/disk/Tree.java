@@ -128,7 +128,7 @@ final class Tree {
   }
 
   private static String name(List<String> path) {
-    return path.get(path.size() - 1);
+    return path.getLast();
   }
 
   FileNode createFile(List<String> path) throws IOException {

@@ -61,13 +61,13 @@ final class ConfigurationFromLog implements Invariant {
     }
 
     Item last() {
-      return written.get(written.size() - 1);
+      return written.getLast();
     }
 
     boolean removeFrom(long index) {
       boolean removed = false;
       while (last().index >= Math.max(index, 1) && written.size() > 1) {
-        written.remove(written.size() - 1);
+        written.removeLast();
         removed = true;
       }
       return removed;

@@ -79,9 +79,7 @@ final class LeaderCompleteness implements Invariant {
 
   private void onWritten(NodeEvidence node, List<Entry> entries) {
     Requirement requirement = requirement(node.id);
-    if (requirement.term == 0
-        || entries.isEmpty()
-        || entries.get(entries.size() - 1).term() < requirement.term) {
+    if (requirement.term == 0 || entries.isEmpty() || entries.getLast().term() < requirement.term) {
       return;
     }
     if (!node.log.equalsUpTo(requirement.index, evidence.committed().log())) {

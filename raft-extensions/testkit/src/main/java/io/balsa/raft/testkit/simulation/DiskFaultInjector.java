@@ -122,7 +122,7 @@ final class DiskFaultInjector<M extends StateMachine> {
     }
     String file = segments.get(random.nextInt(segments.size()));
     int end = endOfContent(disk.content(file));
-    if (!file.equals(segments.get(segments.size() - 1))) {
+    if (!file.equals(segments.getLast())) {
       return corrupt(fault, target, file, end);
     }
     DurabilityTracker.Marker marker = target.durability().mark();

@@ -16,11 +16,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class SeedTimeout {
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(run -> {
-        Thread thread = new Thread(run, "simulation");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("simulation").factory());
 
   private final int seconds;
 

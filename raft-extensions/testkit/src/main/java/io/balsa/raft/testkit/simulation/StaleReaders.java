@@ -10,6 +10,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.FaultTimeline;
 import io.balsa.raft.testkit.schedule.RunParameters;
@@ -25,7 +26,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -286,7 +286,7 @@ final class StaleReaders<M extends StateMachine> {
     pending.add(pendingRead);
     future.whenComplete((result, failure) -> {
       pending.remove(pendingRead);
-      Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
+      Throwable cause = failure == null ? null : Throwables.unwrap(failure);
       if (cause == null && !pendingRead.process.hasEnded()) {
         check.accept(result);
       } else if (cause != null
