@@ -63,17 +63,20 @@ public final class ClusterClient {
   /** Prints the result or the error of a request; returns the exit code. */
   public static <T> int report(
       Outcome<T> outcome, String client, PrintStream err, ToIntFunction<T> executed) {
-    if (outcome instanceof Outcome.Executed<T> done) {
-      return executed.applyAsInt(done.value());
-    } else if (outcome instanceof Outcome.Unknown<T> unknown) {
-      err.println(client + ": " + unknown.reason());
-      err.println(
-          "The outcome is unknown: the request may have been executed, or may still be. Retry only"
-              + " if executing it twice does no harm.");
-      return ExitCode.UNKNOWN;
-    }
-    err.println(client + ": " + ((Outcome.NotExecuted<T>) outcome).reason());
-    return ExitCode.FAILED;
+    return switch (outcome) {
+      case Outcome.Executed(T value) -> executed.applyAsInt(value);
+      case Outcome.NotExecuted(String reason) -> {
+        err.println(client + ": " + reason);
+        yield ExitCode.FAILED;
+      }
+      case Outcome.Unknown(String reason) -> {
+        err.println(client + ": " + reason);
+        err.println(
+            "The outcome is unknown: the request may have been executed, or may still be. Retry only"
+                + " if executing it twice does no harm.");
+        yield ExitCode.UNKNOWN;
+      }
+    };
   }
 
   /**

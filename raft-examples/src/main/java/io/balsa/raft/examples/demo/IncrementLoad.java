@@ -60,7 +60,7 @@ final class IncrementLoad implements AutoCloseable {
 
   private final Map<String, RemoteCounter> targets = new TreeMap<>();
   private final Map<String, Long> acknowledgedByNode = new TreeMap<>();
-  private final Thread thread = new Thread(this::run, "load");
+  private final Thread thread = Thread.ofPlatform().daemon().name("load").unstarted(this::run);
   private Counts counts;
   private String problem = "";
   private boolean paused;
@@ -69,7 +69,6 @@ final class IncrementLoad implements AutoCloseable {
 
   IncrementLoad(long value) {
     this.counts = new Counts(value, 0, 0, 0, System.nanoTime());
-    thread.setDaemon(true);
   }
 
   void start() {
@@ -112,17 +111,19 @@ final class IncrementLoad implements AutoCloseable {
   private synchronized void onOutcome(String id, Outcome<Long> outcome)
       throws InterruptedException {
     inProgress = false;
-    if (outcome instanceof Outcome.Executed<Long> executed) {
-      if (!counts.isPossible(counts.value() + 1, executed.value())) {
-        problem =
-            ("an increment returned %d, but the previous one returned %d,"
-                    + " and %d earlier increments of unknown outcome were not executed before")
-                .formatted(executed.value(), counts.value(), counts.open());
+    switch (outcome) {
+      case Outcome.Executed<Long> executed -> {
+        if (!counts.isPossible(counts.value() + 1, executed.value())) {
+          problem =
+              ("an increment returned %d, but the previous one returned %d,"
+                      + " and %d earlier increments of unknown outcome were not executed before")
+                  .formatted(executed.value(), counts.value(), counts.open());
+        }
+        counts = counts.withResult(executed.value(), System.nanoTime());
+        acknowledgedByNode.computeIfPresent(id, (same, count) -> count + 1);
       }
-      counts = counts.withResult(executed.value(), System.nanoTime());
-      acknowledgedByNode.computeIfPresent(id, (same, count) -> count + 1);
-    } else if (outcome instanceof Outcome.Unknown) {
-      counts = counts.withUnknown();
+      case Outcome.Unknown<Long> _ -> counts = counts.withUnknown();
+      case Outcome.NotExecuted<Long> _ -> {}
     }
     notifyAll();
     if (!(outcome instanceof Outcome.Executed)) {

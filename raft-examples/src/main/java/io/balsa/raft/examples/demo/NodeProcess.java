@@ -170,7 +170,7 @@ final class NodeProcess implements AutoCloseable {
 
   private String lastLineOfLog() throws IOException {
     List<String> lines = Files.readAllLines(config.logFile());
-    return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? "its log is empty" : lines.getLast();
   }
 
   /** Kills the process with SIGKILL, and returns when it has exited. */

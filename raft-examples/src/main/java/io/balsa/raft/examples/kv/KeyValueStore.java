@@ -79,19 +79,22 @@ public class KeyValueStore implements StateMachine {
     if (change.expected() != KeyValueCommand.ANY && change.expected() != version) {
       return new KeyValueResult(KeyValueResult.Result.CONFLICT, version);
     }
-    if (change instanceof KeyValueCommand.Put put) {
-      return write(put.key(), found, put.value(), index);
-    } else if (change instanceof KeyValueCommand.Append append) {
-      byte[] value = found == null ? append.value() : joined(found.value, append.value());
-      return value.length > KeyValueCommand.MAX_VALUE
-          ? new KeyValueResult(KeyValueResult.Result.TOO_LARGE, version)
-          : write(append.key(), found, value, index);
-    }
-    if (found != null) {
-      digest -= hash(change.key(), found);
-      tree = tree.minus(change.key());
-    }
-    return new KeyValueResult(KeyValueResult.Result.DONE, version);
+    return switch (change) {
+      case KeyValueCommand.Put put -> write(put.key(), found, put.value(), index);
+      case KeyValueCommand.Append append -> {
+        byte[] value = found == null ? append.value() : joined(found.value, append.value());
+        yield value.length > KeyValueCommand.MAX_VALUE
+            ? new KeyValueResult(KeyValueResult.Result.TOO_LARGE, version)
+            : write(append.key(), found, value, index);
+      }
+      case KeyValueCommand.Delete delete -> {
+        if (found != null) {
+          digest -= hash(delete.key(), found);
+          tree = tree.minus(delete.key());
+        }
+        yield new KeyValueResult(KeyValueResult.Result.DONE, version);
+      }
+    };
   }
 
   private KeyValueResult write(String key, Versioned before, byte[] value, long index) {

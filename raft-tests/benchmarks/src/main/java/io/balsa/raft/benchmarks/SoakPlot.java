@@ -25,7 +25,7 @@ final class SoakPlot {
 
   private SoakPlot(List<SoakSample> samples) {
     this.samples = samples;
-    minutes = samples.get(samples.size() - 1).minute();
+    minutes = samples.getLast().minute();
   }
 
   static String create(String title, List<SoakSample> samples) {

@@ -6,7 +6,6 @@ import io.balsa.raft.EntryHash;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
-import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.jackson.JsonCodec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,10 +37,9 @@ class Store implements TypedStateMachine<Store.Command, String> {
 
   @Override
   public String execute(CommandContext context, Command command) {
-    if (command instanceof Put put) {
-      return set(put.key, put.value);
-    }
-    throw new UnknownCommandException(command.toString());
+    return switch (command) {
+      case Put put -> set(put.key, put.value);
+    };
   }
 
   String set(String key, String value) {

@@ -46,9 +46,10 @@ class OutboxTest {
     @Override
     public Boolean execute(CommandContext context, Command command) {
       context.changed("outbox");
-      return command instanceof Sent sent
-          ? outbox.removeIf(mail -> mail.id == sent.id)
-          : outbox.add((Mail) command);
+      return switch (command) {
+        case Mail mail -> outbox.add(mail);
+        case Sent sent -> outbox.removeIf(mail -> mail.id == sent.id);
+      };
     }
 
     @Override

@@ -26,39 +26,45 @@ final class Narrator {
   }
 
   Label explain(String node, PaxosMessage message) {
-    if (message instanceof Prepare m) {
-      long number = display(m.number());
-      journal.explain(
-          node, node + " starts phase 1: it asks for promises for number " + number + ".", "§2.2");
-      return new Label(Tone.REQUEST, "Prepare " + number, "", number);
-    } else if (message instanceof PrepareLog m) {
-      long number = display(m.number());
-      String slots = " for slot " + m.firstSlot() + " and all later slots.";
-      journal.explain(node, node + " starts phase 1 with number " + number + slots, "§3");
-      return new Label(
-          Tone.REQUEST, "Prepare " + number + " from slot " + m.firstSlot(), "", number);
-    } else if (message instanceof Promise m) {
-      String report =
-          m.accepted().equals(Proposal.NONE)
-              ? "It has accepted no value yet."
-              : "It reports that it has accepted " + text(m.accepted()) + ".";
-      return promise(node, display(m.number()), report);
-    } else if (message instanceof PromiseLog m) {
-      return promise(
-          node,
-          display(m.number()),
-          m.accepted().isEmpty()
-              ? "It has accepted nothing in these slots."
-              : "It reports its accepted commands in the slots " + m.accepted().keySet() + ".");
-    } else if (message instanceof Rejected m) {
-      String text = " ignores number " + display(m.number()) + ", because it has promised ";
-      journal.explain(node, node + text + display(m.promised()) + ".", "§2.2");
-      return new Label(
-          Tone.NO, "rejected, promised " + display(m.promised()), "", display(m.promised()));
-    } else if (message instanceof InSlot m) {
-      return phase2(node, m.message(), " in slot " + m.slot(), "§3");
-    }
-    return phase2(node, message, "", "§2.2");
+    return switch (message) {
+      case Prepare m -> {
+        long number = display(m.number());
+        journal.explain(
+            node,
+            node + " starts phase 1: it asks for promises for number " + number + ".",
+            "§2.2");
+        yield new Label(Tone.REQUEST, "Prepare " + number, "", number);
+      }
+      case PrepareLog m -> {
+        long number = display(m.number());
+        String slots = " for slot " + m.firstSlot() + " and all later slots.";
+        journal.explain(node, node + " starts phase 1 with number " + number + slots, "§3");
+        yield new Label(
+            Tone.REQUEST, "Prepare " + number + " from slot " + m.firstSlot(), "", number);
+      }
+      case Promise m ->
+          promise(
+              node,
+              display(m.number()),
+              m.accepted().equals(Proposal.NONE)
+                  ? "It has accepted no value yet."
+                  : "It reports that it has accepted " + text(m.accepted()) + ".");
+      case PromiseLog m ->
+          promise(
+              node,
+              display(m.number()),
+              m.accepted().isEmpty()
+                  ? "It has accepted nothing in these slots."
+                  : "It reports its accepted commands in the slots " + m.accepted().keySet() + ".");
+      case Rejected m -> {
+        String text = " ignores number " + display(m.number()) + ", because it has promised ";
+        journal.explain(node, node + text + display(m.promised()) + ".", "§2.2");
+        yield new Label(
+            Tone.NO, "rejected, promised " + display(m.promised()), "", display(m.promised()));
+      }
+      case InSlot m -> phase2(node, m.message(), " in slot " + m.slot(), "§3");
+      case Accept _, Accepted _, Decided _ -> phase2(node, message, "", "§2.2");
+    };
   }
 
   private Label promise(String node, long number, String report) {

@@ -54,7 +54,7 @@ final class Ballot {
 
   private static void addCopies(Agreement agreement, Server leader) {
     List<Entry> entries = leader.disk().entries();
-    Entry last = entries.get(entries.size() - 1);
+    Entry last = entries.getLast();
     ToLongFunction<NodeId> matches = Narrator.matches(leader.raft());
     if (last.type() == EntryType.NO_OP) {
       return; // the leader added it without a request

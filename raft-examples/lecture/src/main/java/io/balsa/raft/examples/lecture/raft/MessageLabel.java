@@ -9,33 +9,29 @@ final class MessageLabel {
   private MessageLabel() {}
 
   static Label of(Message message) {
-    if (message instanceof Message.PreVote m) {
-      return label(Tone.REQUEST, "PreVote for term " + m.term(), m);
-    } else if (message instanceof Message.PreVoteReply m) {
-      return vote(m.granted(), "PreVote", m);
-    } else if (message instanceof Message.RequestVote m) {
-      return label(Tone.REQUEST, "RequestVote, term " + m.term(), m);
-    } else if (message instanceof Message.RequestVoteReply m) {
-      return vote(m.granted(), "vote", m);
-    } else if (message instanceof Message.AppendEntries m) {
-      return m.entries().isEmpty()
-          ? label(Tone.QUIET, "AppendEntries, heartbeat", m)
-          : new Label(
-              Tone.DATA,
-              "AppendEntries, entry " + m.lastIndex(),
-              ServerView.text(m.entries().get(0)),
-              m.entries().get(0).term());
-    } else if (message instanceof Message.AppendEntriesAccepted m) {
-      return label(Tone.YES, "accepted up to " + m.matchIndex(), m);
-    } else if (message instanceof Message.AppendEntriesRejected m) {
-      return label(Tone.NO, "rejected: no match at " + m.previousIndex(), m);
-    } else if (message instanceof Message.InstallSnapshot m) {
-      String name = "InstallSnapshot up to " + m.snapshot().index();
-      return new Label(Tone.DATA, name, "snap.", m.term());
-    } else if (message instanceof Message.TimeoutNow) {
-      return label(Tone.REQUEST, "TimeoutNow", message);
-    }
-    return label(Tone.QUIET, "other message", message);
+    return switch (message) {
+      case Message.PreVote m -> label(Tone.REQUEST, "PreVote for term " + m.term(), m);
+      case Message.PreVoteReply m -> vote(m.granted(), "PreVote", m);
+      case Message.RequestVote m -> label(Tone.REQUEST, "RequestVote, term " + m.term(), m);
+      case Message.RequestVoteReply m -> vote(m.granted(), "vote", m);
+      case Message.AppendEntries m ->
+          m.entries().isEmpty()
+              ? label(Tone.QUIET, "AppendEntries, heartbeat", m)
+              : new Label(
+                  Tone.DATA,
+                  "AppendEntries, entry " + m.lastIndex(),
+                  ServerView.text(m.entries().get(0)),
+                  m.entries().get(0).term());
+      case Message.AppendEntriesAccepted m ->
+          label(Tone.YES, "accepted up to " + m.matchIndex(), m);
+      case Message.AppendEntriesRejected m ->
+          label(Tone.NO, "rejected: no match at " + m.previousIndex(), m);
+      case Message.InstallSnapshot m ->
+          new Label(Tone.DATA, "InstallSnapshot up to " + m.snapshot().index(), "snap.", m.term());
+      case Message.TimeoutNow m -> label(Tone.REQUEST, "TimeoutNow", m);
+      case Message.EarlierAcknowledgement _, Message.ReadIndex _, Message.ReadIndexReply _ ->
+          label(Tone.QUIET, "other message", message);
+    };
   }
 
   private static Label label(Tone tone, String name, Message message) {

@@ -37,63 +37,51 @@ final class Narrator implements RaftObserver {
   @Override
   public void decided(Decision decision, RaftView after) {
     String node = after.self().value();
-    if (decision instanceof Decision.Heard d) {
-      heard = d.message();
-      sender = d.from();
-    } else if (decision instanceof Decision.RoleChanged d) {
-      roleChanged(node, d);
-    } else if (decision instanceof Decision.Voted d) {
-      voted(node, d, after);
-    } else if (decision instanceof Decision.Committed d) {
-      committed(node, d.index(), after);
-    } else if (decision instanceof Decision.Reconfigured d) {
-      String text = node + " uses the configuration " + describe(d.configuration());
-      journal.explainDetail(node, text + ", because it is the latest one in its log.", "§4.1");
-    } else {
-      rareDecision(node, decision);
+    switch (decision) {
+      case Decision.Heard d -> {
+        heard = d.message();
+        sender = d.from();
+      }
+      case Decision.Sent d -> sent(node, d);
+      case Decision.RoleChanged d -> roleChanged(node, d);
+      case Decision.Voted d -> voted(node, d, after);
+      case Decision.Committed d -> committed(node, d.index(), after);
+      case Decision.Reconfigured d -> {
+        String text = node + " uses the configuration " + describe(d.configuration());
+        journal.explainDetail(node, text + ", because it is the latest one in its log.", "§4.1");
+      }
+      case Decision.Truncated d -> {
+        String text = node + " deletes its entries from index " + d.first().index();
+        journal.explain(
+            node, text + " on, because they conflict with the log of the leader.", "§3.5");
+      }
+      case Decision.Installed d -> {
+        String text = node + " replaces its log by the snapshot of the leader, up to index ";
+        journal.explain(node, text + d.snapshot().index() + ".", "§5.3");
+      }
+      case Decision.Compacted d -> {
+        String text = node + " deletes the entries up to index " + d.start().index();
+        journal.explain(
+            node,
+            text + ". It keeps the later ones, in case a follower is slightly behind.",
+            "§5.1");
+      }
+      case Decision.Refused d ->
+          journal.explain(
+              node, node + " ignores a message of " + d.from() + ": " + d.reason() + ".", "");
+      case Decision.Noted d -> journal.explain(node, node + ": " + d.text() + ".", "");
+      case Decision.Appended _, Decision.Persisted _ -> {}
     }
   }
 
-  private void rareDecision(String node, Decision decision) {
-    if (decision instanceof Decision.Sent d
-        && d.message() instanceof Message.AppendEntriesRejected m
-        && m.round() > 0) {
+  private void sent(String node, Decision.Sent d) {
+    if (d.message() instanceof Message.AppendEntriesRejected m && m.round() > 0) {
       rejected(node, m);
-    } else if (decision instanceof Decision.Sent d
-        && d.lastIndex() > 0
+    } else if (d.lastIndex() > 0
         && d.to().equals(sender)
         && heard instanceof Message.AppendEntriesRejected) {
       String text = node + " sends entry " + (previous(d.message()).index() + 1) + " to " + d.to();
       journal.explain(node, text + " next, because both logs may be equal before it.", "§3.5");
-    } else if (decision instanceof Decision.Truncated d) {
-      journal.explain(
-          node,
-          node
-              + " deletes its entries from index "
-              + d.first().index()
-              + " on, because they conflict with the log of the leader.",
-          "§3.5");
-    } else if (decision instanceof Decision.Installed d) {
-      journal.explain(
-          node,
-          node
-              + " replaces its log by the snapshot of the leader, up to index "
-              + d.snapshot().index()
-              + ".",
-          "§5.3");
-    } else if (decision instanceof Decision.Compacted d) {
-      journal.explain(
-          node,
-          node
-              + " deletes the entries up to index "
-              + d.start().index()
-              + ". It keeps the later ones, in case a follower is slightly behind.",
-          "§5.1");
-    } else if (decision instanceof Decision.Refused d) {
-      journal.explain(
-          node, node + " ignores a message of " + d.from() + ": " + d.reason() + ".", "");
-    } else if (decision instanceof Decision.Noted d) {
-      journal.explain(node, node + ": " + d.text() + ".", "");
     }
   }
 

@@ -85,7 +85,7 @@ public final class Recording implements Protocol {
       case "cluster" -> form(line);
       case "log" -> {
         List<Long> terms = line.numbers(2);
-        long last = terms.isEmpty() ? 0 : terms.get(terms.size() - 1);
+        long last = terms.isEmpty() ? 0 : terms.getLast();
         long term = line.number("term", last);
         node(first).restore("follower", term, "none", line.number("commit", 0), terms);
       }
