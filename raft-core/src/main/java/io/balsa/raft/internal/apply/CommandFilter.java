@@ -117,13 +117,13 @@ public final class CommandFilter {
   }
 
   private boolean failIfRefused(Proposal proposal) {
-    Verdict verdict = proposal.verdict;
-    NotExecutedException refusal = null;
-    if (verdict instanceof Verdict.Refused refused) {
-      refusal = refused.why();
-    } else if (verdict instanceof Verdict.Known known) {
-      refusal = formatRefusal.apply(known.format());
-    }
+    NotExecutedException refusal =
+        switch (proposal.verdict) {
+          case null -> null; // the proposal needs no check
+          case Verdict.Incomplete _ -> null;
+          case Verdict.Refused refused -> refused.why();
+          case Verdict.Known known -> formatRefusal.apply(known.format());
+        };
     if (refusal != null) {
       if (refusal.isPermanent()) {
         measurements.failed(refusal.getMessage());

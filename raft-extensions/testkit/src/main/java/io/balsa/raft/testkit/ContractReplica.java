@@ -179,14 +179,14 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     now = entry.context().logTime();
     CommandContext context = withTimers(entry.context(), this);
     List<Response> responses = new ArrayList<>();
-    if (entry instanceof Command command) {
-      responses.add(execute(context, command.command));
-    } else if (entry instanceof EndOfSession end) {
-      machine.sessionsEnded(context, List.of(end.session));
-    } else {
-      for (Timer timer : timers()) {
-        if (timer.time.compareTo(now) <= 0 && timers.remove(timer.name, timer)) {
-          responses.add(execute(context, timer.command.array()));
+    switch (entry) {
+      case Command command -> responses.add(execute(context, command.command));
+      case EndOfSession end -> machine.sessionsEnded(context, List.of(end.session));
+      case DueTimers _ -> {
+        for (Timer timer : timers()) {
+          if (timer.time.compareTo(now) <= 0 && timers.remove(timer.name, timer)) {
+            responses.add(execute(context, timer.command.array()));
+          }
         }
       }
     }

@@ -109,14 +109,16 @@ final class RecordingFile {
     writeTime(out, entry.context().logTime());
     out.writeLong(entry.context().session());
     out.writeInt(entry.context().version());
-    if (entry instanceof Command command) {
-      out.writeByte(COMMAND);
-      writeBytes(out, command.command());
-    } else if (entry instanceof EndOfSession end) {
-      out.writeByte(END_OF_SESSION);
-      out.writeLong(end.session());
-    } else {
-      out.writeByte(DUE_TIMERS);
+    switch (entry) {
+      case Command command -> {
+        out.writeByte(COMMAND);
+        writeBytes(out, command.command());
+      }
+      case EndOfSession end -> {
+        out.writeByte(END_OF_SESSION);
+        out.writeLong(end.session());
+      }
+      case DueTimers _ -> out.writeByte(DUE_TIMERS);
     }
   }
 

@@ -60,7 +60,7 @@ final class IdleState {
           "ReplicationTimes.followers",
           "Raft.knownIncarnations",
           "Reconfiguration.identifiedInTerm",
-          "ReplicaCoordinator.reports",
+          "Reports.byMember",
           "SnapshotScheduler.furthest",
           "SnapshotSources.snapshots",
           // the groups of a host, and their members on other hosts

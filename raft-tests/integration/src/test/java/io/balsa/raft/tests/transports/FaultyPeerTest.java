@@ -148,7 +148,11 @@ class FaultyPeerTest {
     } else if (c.isEnum()) {
       return c.getEnumConstants()[random.nextInt(c.getEnumConstants().length)];
     } else if (c.isSealed()) {
-      Class<?>[] choices = c.getPermittedSubclasses();
+      Class<?>[] choices =
+          Stream.of(c.getPermittedSubclasses())
+              .flatMap(kind ->
+                  kind.isSealed() ? Stream.of(kind.getPermittedSubclasses()) : Stream.of(kind))
+              .toArray(Class<?>[]::new);
       Class<?> choice = choices[random.nextInt(choices.length)];
       return value(choice == Message.EarlierAcknowledgement.class ? choices[0] : choice);
     }
