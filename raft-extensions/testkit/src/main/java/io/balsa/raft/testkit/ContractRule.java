@@ -16,6 +16,7 @@ enum ContractRule {
   RESTORED_DIGEST(
       "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore() or read it there if the database stores it, let snapshot() capture a copy of the whole state, close each stream that the SnapshotWriter wraps around its output, and read the snapshot to its end"),
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
+  RESULT_TYPE("execute() must return the type that the command declares with Returns, or null"),
   REJECTION("a rejected command must change nothing"),
   POISON("a state machine must execute each command, or reject it before any change"),
   APPLIED_INDEX(

@@ -55,10 +55,12 @@ final class Reencoder {
         : new Timer(timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(command)));
   }
 
-  private static <R> Response reencode(RequestCodec<?, R> codec, Response response) {
+  private static <C, R> Response reencode(RequestCodec<C, R> codec, Response response) {
     try {
-      R result = codec.decodeResult(response.content());
-      return Response.of(response.command(), codec.execute(response.command(), any -> result));
+      return Response.of(
+          response.command(),
+          codec.execute(
+              response.command(), command -> codec.decodeResult(command, response.content())));
     } catch (CommandRejectedException | UnknownCommandException | ResponseLostException e) {
       return response;
     }
