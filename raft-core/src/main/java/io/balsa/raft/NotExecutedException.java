@@ -9,26 +9,51 @@ import org.jspecify.annotations.Nullable;
 public sealed class NotExecutedException extends RaftException permits CommandRejectedException {
   private static final long serialVersionUID = 1L;
 
-  enum Kind {
-    UNAVAILABLE,
+  /** The causes that a caller may treat differently. Later releases can add constants. */
+  public enum Reason {
+    /** No leader could be reached, or no majority has confirmed it. Try again, or another node. */
+    NO_LEADER,
+    /** Too many other requests are waiting. Try again after a pause. */
     OVERLOAD,
-    PERMANENT
+    /** The time ran out before the request had its turn, or before a waiting query had a result. */
+    TIMEOUT,
+    /** The request needs a version or a log format that not all members have yet. */
+    VERSION_NOT_ACTIVE,
+    /** The release of the leader does not know the command. */
+    UNKNOWN_COMMAND,
+    /** The authorizer of a node refuses this client. */
+    NOT_PERMITTED,
+    /** Any other cause, such as a rejection, or a cause that an older node has not named. */
+    OTHER
   }
 
-  private final Kind kind;
+  private final Reason reason;
+  private final boolean isPermanent;
 
   /**
-   * Creates the exception.
+   * Creates the exception, with the reason {@link Reason#OTHER}.
    *
-   * @param message the reason
+   * @param message describes the cause
    */
   public NotExecutedException(String message) {
-    this(message, Kind.UNAVAILABLE, null);
+    this(Reason.OTHER, message);
   }
 
-  NotExecutedException(String message, Kind kind, @Nullable Throwable cause) {
+  /**
+   * Creates the exception for a request that may succeed later.
+   *
+   * @param reason the kind of cause
+   * @param message describes the cause
+   */
+  public NotExecutedException(Reason reason, String message) {
+    this(reason, false, message, null);
+  }
+
+  NotExecutedException(
+      Reason reason, boolean isPermanent, String message, @Nullable Throwable cause) {
     super(message, cause);
-    this.kind = kind;
+    this.reason = reason;
+    this.isPermanent = isPermanent;
   }
 
   /**
@@ -38,7 +63,7 @@ public sealed class NotExecutedException extends RaftException permits CommandRe
    * @return the exception
    */
   public static NotExecutedException overload(String message) {
-    return new NotExecutedException(message, Kind.OVERLOAD, null);
+    return new NotExecutedException(Reason.OVERLOAD, message);
   }
 
   /**
@@ -48,7 +73,27 @@ public sealed class NotExecutedException extends RaftException permits CommandRe
    * @return the exception
    */
   public static NotExecutedException permanent(String message) {
-    return new NotExecutedException(message, Kind.PERMANENT, null);
+    return permanent(Reason.OTHER, message);
+  }
+
+  /**
+   * Like {@link #permanent(String)}, with a reason.
+   *
+   * @param reason the kind of cause
+   * @param message names the mistake and the way out
+   * @return the exception
+   */
+  public static NotExecutedException permanent(Reason reason, String message) {
+    return new NotExecutedException(reason, true, message, null);
+  }
+
+  /**
+   * Returns the kind of cause. Unlike the message, it stays the same in later releases.
+   *
+   * @return the reason
+   */
+  public Reason reason() {
+    return reason;
   }
 
   /**
@@ -58,7 +103,7 @@ public sealed class NotExecutedException extends RaftException permits CommandRe
    * @return true if a pause before the next try helps
    */
   public boolean isOverload() {
-    return kind == Kind.OVERLOAD;
+    return reason == Reason.OVERLOAD;
   }
 
   /**
@@ -68,6 +113,6 @@ public sealed class NotExecutedException extends RaftException permits CommandRe
    * @return true if trying again is useless
    */
   public boolean isPermanent() {
-    return kind == Kind.PERMANENT;
+    return isPermanent;
   }
 }

@@ -52,8 +52,10 @@ public interface RaftGroup {
    * {@link #openSession} for state that must end with this process.
    *
    * @param command 0 to {@link RaftNode#maxCommandBytes()} bytes
-   * @return the result of the state machine, once the command is durable on a majority and applied.
-   *     Do not change the array. The future can also fail with:
+   * @return the result of the state machine, once the command is durable on a majority and applied
+   *     on the leader. A follower, also the caller's own node, may apply it later: to see the
+   *     command there, use {@link #read}, or {@link #readAfter} with a {@link #token}. Do not
+   *     change the array. The future can also fail with:
    *     <ul>
    *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
    *       <li>{@link OutcomeUnknownException}: no result arrived within the timeout. The command
@@ -140,7 +142,8 @@ public interface RaftGroup {
 
   /**
    * Queries the state of one node as soon as it is at least as recent as a token. A client asks the
-   * node that it is connected to. That node asks no other node.
+   * node that it is connected to. That node needs no majority. If it is a follower and behind the
+   * token, it asks the leader for its commit index.
    *
    * @param token a {@link #token} of any node or client of this cluster
    * @param query see {@link #read}

@@ -103,6 +103,10 @@ class RaftClientAccessTest {
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
+      assertThat(failure(client.withTimeout(SHORT).propose(COMMAND)))
+          .isInstanceOfSatisfying(
+              NotExecutedException.class,
+              e -> assertThat(e.reason()).isEqualTo(NotExecutedException.Reason.NOT_PERMITTED));
       assertThat(node.transport().problems()).as("the node itself works").isEmpty();
     }
   }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.apply;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.core.log.EntryType;
@@ -71,7 +72,8 @@ final class CommandChecker {
       return null;
     } else if (undone.refuses(command)) {
       Failure failure = session == 0 ? Failure.UNDONE : Failure.REFUSED;
-      return new Verdict.Refused((NotExecutedException) failure.exception(Failure.EQUAL_COMMAND));
+      return new Verdict.Refused(
+          (NotExecutedException) failure.exception(Failure.EQUAL_COMMAND, ""));
     } else if (budget.refuses(session, settings.environment().nanoTime())) {
       return new Verdict.Refused(
           NotExecutedException.overload(
@@ -102,12 +104,14 @@ final class CommandChecker {
       settings.stateMachine().checkKnown(command);
     } catch (UnknownCommandException e) {
       return refused(
+          Reason.UNKNOWN_COMMAND,
           ("leader %s does not know this command: %s. Upgrade all nodes before you send it, or"
                   + " check that the client uses the right cluster")
               .formatted(settings.id(), Throwables.brief(Throwables.message(e))));
     } catch (Throwable e) {
       Throwables.rethrowIfFatal(e);
       return refused(
+          Reason.OTHER,
           "leader %s refuses this command, because StateMachine.checkKnown threw %s"
               .formatted(settings.id(), Throwables.brief(e)));
     }
@@ -118,7 +122,7 @@ final class CommandChecker {
     return format == LogFormat.FIRST ? Verdict.PASSED : new Verdict.Known(format);
   }
 
-  private static Verdict refused(String reason) {
-    return new Verdict.Refused(NotExecutedException.permanent(reason));
+  private static Verdict refused(Reason reason, String message) {
+    return new Verdict.Refused(NotExecutedException.permanent(reason, message));
   }
 }

@@ -101,7 +101,7 @@ public final class QueryRunner {
       running = null;
       applier.userCode.end();
     }
-    if (!isComplete && request instanceof ReadRequest.When<?> when) {
+    if (!isComplete && !request.needsQuorum && request instanceof ReadRequest.When<?> when) {
       waiting.add(when);
     } else if (!isComplete) {
       loop.put(request);

@@ -56,10 +56,11 @@ public interface Completion {
     @Override
     public void failed(RaftException why) {
       if (why.mayBeExecuted()) {
-        outcomes.add(origin, Packet.Outcome.failed(id, Failure.UNKNOWN, brief(why)));
+        outcomes.add(origin, Packet.Outcome.failed(id, Failure.UNKNOWN, brief(why), ""));
       } else {
         Failure failure = why instanceof ClosedException ? Failure.NOT_EXECUTED : Failure.of(why);
-        outcomes.add(origin, Packet.Outcome.failed(id, failure, why.getMessage()));
+        outcomes.add(
+            origin, Packet.Outcome.failed(id, failure, why.getMessage(), Failure.codeOf(why)));
       }
     }
 

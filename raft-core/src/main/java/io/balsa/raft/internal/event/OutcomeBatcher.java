@@ -66,7 +66,7 @@ public final class OutcomeBatcher {
     String reason =
         "the command was executed at index %d, but its result has %d bytes, and %s"
             .formatted(index, response.length, why);
-    add(origin, Packet.Outcome.failed(id, Failure.RESPONSE_LOST, reason));
+    add(origin, Packet.Outcome.failed(id, Failure.RESPONSE_LOST, reason, ""));
   }
 
   /** Takes the budget for all parts at once, because some of them would be of no use. */
@@ -80,7 +80,7 @@ public final class OutcomeBatcher {
       byte[] part =
           Arrays.copyOfRange(response, offset, Math.min(response.length, offset + partBytes));
       Batch batch = new Batch();
-      batch.outcomes.add(new Packet.Outcome(id, null, index, part, offset, response.length));
+      batch.outcomes.add(new Packet.Outcome(id, null, index, part, offset, response.length, ""));
       batch.bytes = part.length;
       parts.add(batch);
     }

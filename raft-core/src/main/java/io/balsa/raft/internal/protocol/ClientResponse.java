@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.protocol;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
@@ -142,11 +143,18 @@ public sealed interface ClientResponse {
    * @param reason the reason in words, for the message of the exception
    * @param isFinal whether the cluster itself has refused the request when it applied its entry. A
    *     client then does not repeat the request, although a later one may succeed
+   * @param code see {@link Failure#codeOf}
    */
-  record Failed(Failure failure, String reason, boolean isFinal) implements ClientResponse {
+  record Failed(Failure failure, String reason, boolean isFinal, String code)
+      implements ClientResponse {
     /** Creates a failure whose kind alone tells whether the client repeats the request. */
     public Failed(Failure failure, String reason) {
-      this(failure, reason, false);
+      this(failure, reason, false, "");
+    }
+
+    /** Creates the failure from which {@link #exception} restores an exception. */
+    public Failed(RaftException why, boolean isFinal) {
+      this(Failure.of(why), Throwables.message(why), isFinal, Failure.codeOf(why));
     }
 
     /**
@@ -155,7 +163,7 @@ public sealed interface ClientResponse {
      * @return the exception that corresponds to the failure, with the reason
      */
     public RaftException exception() {
-      return failure.exception(reason);
+      return failure.exception(reason, code);
     }
   }
 }

@@ -4,10 +4,12 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.SessionLostException;
+import java.util.stream.Stream;
 
 /**
  * The kinds of failure of a request. A kind and a reason replace an exception in messages between
@@ -72,21 +74,42 @@ public enum Failure {
   }
 
   /**
+   * Returns the code of a rejection, or the name of the {@link Reason} of another refusal.
+   *
+   * @param why the exception that ended a request
+   * @return the code for {@link #exception}, or an empty text
+   */
+  public static String codeOf(RaftException why) {
+    if (why instanceof CommandRejectedException rejection) {
+      return rejection.code();
+    }
+    return why instanceof NotExecutedException refusal ? refusal.reason().name() : "";
+  }
+
+  private static Reason reasonOf(String code) {
+    return Stream.of(Reason.values())
+        .filter(r -> r.name().equals(code))
+        .findAny()
+        .orElse(Reason.OTHER);
+  }
+
+  /**
    * Returns the exception with which the request fails.
    *
    * @param reason the message of the exception
+   * @param code see {@link #codeOf}; empty if an older node has sent none
    * @return a new exception
    */
-  public RaftException exception(String reason) {
+  public RaftException exception(String reason, String code) {
     return switch (this) {
       case UNKNOWN -> new OutcomeUnknownException(reason);
       case BUSY -> NotExecutedException.overload(reason);
       case UNAVAILABLE -> new ClosedException(reason, null);
-      case REFUSED -> NotExecutedException.permanent(reason);
+      case REFUSED -> NotExecutedException.permanent(reasonOf(code), reason);
       case SESSION_LOST -> new SessionLostException(reason);
       case RESPONSE_LOST -> new ResponseLostException(reason);
-      case NOT_EXECUTED -> new NotExecutedException(reason);
-      case REJECTED -> new CommandRejectedException(reason);
+      case NOT_EXECUTED -> new NotExecutedException(reasonOf(code), reason);
+      case REJECTED -> CommandRejectedException.withCode(code, reason);
       case UNDONE -> new CommandFailedException(reason);
     };
   }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.apply.ReplicaView;
@@ -142,11 +143,14 @@ public final class Activations {
   }
 
   public void activateFormat(OwnEntries log) {
+    if (!log.mayAppend() || log.raft.isBeingCreated()) {
+      return;
+    }
     int format = LogFormat.LATEST;
-    if (state.format() < format
-        && log.mayAppend()
-        && !log.raft.isBeingCreated()
-        && formatObstacle(log, format).isEmpty()
+    while (format > state.format() && !formatObstacle(log, format).isEmpty()) {
+      format--;
+    }
+    if (format > state.format()
         && log.append(EntryType.VERSION, ReplicatedStateMachine.format(format))) {
       formatTerm = log.raft.term();
       if (state.hasCommands()) { // a new cluster has no earlier release
@@ -189,6 +193,7 @@ public final class Activations {
         "this command needs Balsa's log format %d, which is not active".formatted(format);
     return obstacle.isEmpty()
         ? NotExecutedException.overload(reason + " yet")
-        : NotExecutedException.permanent(reason + ", because " + obstacle);
+        : NotExecutedException.permanent(
+            Reason.VERSION_NOT_ACTIVE, reason + ", because " + obstacle);
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.request;
 
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.event.Completion;
@@ -71,7 +72,9 @@ public final class ForwardedRequests {
     if (link.send(leader, new Packet.Execute(id, request.operation()))) {
       sent.put(id, new Sent(request.completion(), leader, deadline));
     } else {
-      request.completion().failed(new NotExecutedException("no connection to leader " + leader));
+      request
+          .completion()
+          .failed(new NotExecutedException(Reason.NO_LEADER, "no connection to leader " + leader));
     }
   }
 

@@ -43,7 +43,7 @@ final class IncompleteResults {
 
   private static Packet.Outcome lost(Packet.Outcome part, String why) {
     String reason = "the command was executed at index " + part.index() + ", but " + why;
-    return Packet.Outcome.failed(part.id(), Failure.RESPONSE_LOST, reason);
+    return Packet.Outcome.failed(part.id(), Failure.RESPONSE_LOST, reason, "");
   }
 
   /** Frees the memory of a request that has ended. */

@@ -77,6 +77,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
     release();
     if (mustWait(result)) {
       future.waitForState();
+      needsQuorum = false;
       return false;
     }
     if (!future.waitsForState()) {
@@ -110,7 +111,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
   }
 
   /** Ends the read if its deadline has passed. Returns whether it has. */
-  public boolean expire(long nanoTime, String reason) {
+  public boolean expire(long nanoTime, Obstacle reason) {
     return future.expire(nanoTime, reason, this::failed);
   }
 
@@ -169,21 +170,18 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
   }
 
   /** A read of the local state, with a limit for its age. */
-  public static final class Stale<T> extends ReadRequest<StaleRead<T>> {
+  public abstract static sealed class Local<T> extends ReadRequest<T> {
     public final Staleness bound;
     private final StalenessTracker tracker;
 
-    public Stale(
+    Local(
         Staleness bound,
-        Supplier<T> query,
         StalenessTracker tracker,
+        LatencyRecorder latency,
+        LongFunction<T> query,
         RequestContext context,
         long deadline) {
-      super(
-          context.measurements().staleRead,
-          index -> tracker.describe(query.get(), index),
-          context,
-          deadline);
+      super(latency, query, context, deadline);
       this.bound = bound;
       this.tracker = tracker;
     }
@@ -199,6 +197,24 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
     }
   }
 
+  /** A local read that also returns the age of its result. */
+  public static final class Stale<T> extends Local<StaleRead<T>> {
+    public Stale(
+        Staleness bound,
+        Supplier<T> query,
+        StalenessTracker tracker,
+        RequestContext context,
+        long deadline) {
+      super(
+          bound,
+          tracker,
+          context.measurements().staleRead,
+          index -> tracker.describe(query.get(), index),
+          context,
+          deadline);
+    }
+  }
+
   /** A read of a state that has applied an index. */
   public static final class After<T> extends ReadRequest<T> {
     public final long index;
@@ -210,14 +226,28 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Read {
   }
 
   /**
-   * A read that waits until the query has a result. The first run is linearizable. Each later run
-   * follows a change of the topic on this node.
+   * A read that waits until the query has a result. Each run after the first follows a change of
+   * the topic on this node.
    */
-  public static final class When<T> extends Linearizable<T> {
+  public static final class When<T> extends Local<T> {
     public final String topic;
 
+    /** Creates a read whose first run is linearizable. */
     public When(String topic, Supplier<T> query, RequestContext context, long deadline) {
-      super(query, context, deadline);
+      super(
+          Staleness.any(), null, context.measurements().read, _ -> query.get(), context, deadline);
+      this.topic = topic;
+      needsQuorum = true;
+    }
+
+    public When(
+        Staleness bound,
+        String topic,
+        Supplier<T> query,
+        StalenessTracker tracker,
+        RequestContext context,
+        long deadline) {
+      super(bound, tracker, context.measurements().staleRead, _ -> query.get(), context, deadline);
       this.topic = topic;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.request;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.event.Completion;
@@ -25,6 +26,9 @@ public class RequestFuture<T> extends ApplicationFuture<T> {
    * overtake the first one on another thread. Confined to the event loop.
    */
   private boolean hasReason;
+
+  /** Whether a majority has yet to confirm the leader for this read; for the event loop. */
+  public boolean awaitsMajority;
 
   /** The place of this future in {@link RequestTimeouts}, or null. */
   RequestTimeouts.Slot slot;
@@ -72,10 +76,10 @@ public class RequestFuture<T> extends ApplicationFuture<T> {
   }
 
   /** Ends a request that was surely not executed, if its deadline has passed. */
-  boolean expire(long nanoTime, String reason, Consumer<RaftException> request) {
+  boolean expire(long nanoTime, Obstacle reason, Consumer<RaftException> request) {
     if (isExpired(nanoTime)) {
       hasReason = true;
-      request.accept(new NotExecutedException(reason));
+      request.accept(reason.exception());
     }
     return isExpired(nanoTime);
   }
@@ -98,14 +102,20 @@ public class RequestFuture<T> extends ApplicationFuture<T> {
     }
     if (hasResult()) {
       return new NotExecutedException(
+          Reason.TIMEOUT,
           "the result of the query had no thread for callbacks within its timeout: check the"
               + " callbackExecutor, and whether callbacks block");
     }
+    if (awaitsMajority) {
+      return new NotExecutedException(
+          Reason.NO_LEADER,
+          "the query did not run within its timeout: no majority has confirmed the leader");
+    }
     return new NotExecutedException(
+        Reason.TIMEOUT,
         waitsForState
             ? "the query had no result within its timeout"
-            : "the query did not run within its timeout: no majority has confirmed the leader, or"
-                + " the state machine is busy");
+            : "the query did not run within its timeout: the state machine is busy");
   }
 
   /** No part of the node has the request any more. */

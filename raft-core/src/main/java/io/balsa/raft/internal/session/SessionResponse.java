@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.session;
 
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
@@ -17,6 +18,7 @@ public final class SessionResponse {
   private static final byte OPENED = 2;
   private static final byte RECEIVED = 3;
   private static final byte TOO_EARLY = 4;
+  private static final byte REJECTED_WITH_CODE = 5;
 
   /** The status of a failed request is the sum of this number and that of its {@link Failure}. */
   private static final byte FAILED = 16;
@@ -70,6 +72,16 @@ public final class SessionResponse {
         "the state machine got the command exactly once, but its result is no longer stored");
   }
 
+  static byte[] rejected(CommandRejectedException rejection) {
+    if (rejection.code().isEmpty()) {
+      return failed(Failure.of(rejection), rejection.getMessage());
+    }
+    byte[] code = rejection.code().getBytes(StandardCharsets.UTF_8);
+    byte[] reason = rejection.getMessage().getBytes(StandardCharsets.UTF_8);
+    ByteBuffer rest = ByteBuffer.allocate(Short.BYTES + code.length + reason.length);
+    return of(REJECTED_WITH_CODE, rest.putShort((short) code.length).put(code).put(reason).array());
+  }
+
   static byte[] failed(Failure failure, String reason) {
     return of((byte) (FAILED + failure.ordinal()), reason.getBytes(StandardCharsets.UTF_8));
   }
@@ -95,9 +107,16 @@ public final class SessionResponse {
       case OPENED -> new ClientResponse.Opened(ByteBuffer.wrap(rest).getLong());
       case RECEIVED -> new ClientResponse.Received(ByteBuffer.wrap(rest).getInt());
       case TOO_EARLY -> new ClientResponse.TooEarly();
+      case REJECTED_WITH_CODE -> {
+        int length = ByteBuffer.wrap(rest).getShort();
+        int end = Short.BYTES + length;
+        throw CommandRejectedException.withCode(
+            new String(rest, Short.BYTES, length, StandardCharsets.UTF_8),
+            new String(rest, end, rest.length - end, StandardCharsets.UTF_8));
+      }
       default -> {
         Failure failure = Failure.values()[response[0] - FAILED];
-        throw failure.exception(new String(rest, StandardCharsets.UTF_8));
+        throw failure.exception(new String(rest, StandardCharsets.UTF_8), "");
       }
     };
   }

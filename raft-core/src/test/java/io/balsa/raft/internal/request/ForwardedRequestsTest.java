@@ -49,7 +49,7 @@ class ForwardedRequestsTest {
   /** The receiver is not the leader, so the proposal is returned. */
   private List<Proposal> refuse(ForwardedRequests forwarding, Packet.Proposal proposal) {
     return forwarding.settle(
-        List.of(Packet.Outcome.failed(proposal.id(), Failure.NOT_EXECUTED, "")));
+        List.of(Packet.Outcome.failed(proposal.id(), Failure.NOT_EXECUTED, "", "")));
   }
 
   @Test
@@ -93,7 +93,7 @@ class ForwardedRequestsTest {
   }
 
   private List<Packet.Outcome> part(int proposal, long offset, long size, byte... bytes) {
-    return List.of(new Packet.Outcome(sent().get(proposal).id(), null, 7, bytes, offset, size));
+    return List.of(new Packet.Outcome(sent().get(proposal).id(), null, 7, bytes, offset, size, ""));
   }
 
   @Test

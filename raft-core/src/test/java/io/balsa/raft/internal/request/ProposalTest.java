@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.event.Completion;
@@ -78,7 +79,7 @@ class ProposalTest {
             5);
     RequestTimeouts open = new RequestTimeouts();
     open.add(proposal.future);
-    assertThat(proposal.expire(5, "found no leader")).isTrue();
+    assertThat(proposal.expire(5, new Obstacle(Reason.NO_LEADER, "found no leader"))).isTrue();
     open.expire(5);
     completions.forEach(Runnable::run);
     assertThatThrownBy(proposal.future::join)

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NotExecutedException.Reason;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeoutException;
@@ -60,7 +61,7 @@ class RequestTimeoutsTest {
     RequestTimeouts open = new RequestTimeouts();
     RequestFuture<Void> future = new RequestFuture<>(Runnable::run, 10, false);
     open.add(future);
-    future.expire(10, "no leader", future::failed);
+    future.expire(10, new Obstacle(Reason.NO_LEADER, "no leader"), future::failed);
     assertThat(open.expire(10)).isOne();
     assertThat(open.expire(11)).isZero();
   }

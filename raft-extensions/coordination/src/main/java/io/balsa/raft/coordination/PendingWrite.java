@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
@@ -163,7 +164,8 @@ final class PendingWrite {
       failure =
           isSent
               ? new OutcomeUnknownException("the write had no result within its timeout")
-              : new NotExecutedException("the write got no session within its timeout: try again");
+              : new NotExecutedException(
+                  Reason.TIMEOUT, "the write got no session within its timeout: try again");
     }
     complete(() -> result.completeExceptionally(failure));
   }

@@ -139,6 +139,9 @@ class StarterTest {
         case "rejected" -> new CommandRejectedException("seat is required");
         case "undone" -> new CommandFailedException("For input string: card 4111");
         case "undecodable" -> undecodable();
+        case "stored" -> new CommandRejectedException("cannot decode the request: card 4111");
+        case "coded" ->
+            CommandRejectedException.withCode("NO_SEAT", "cannot decode the request: 7");
         case "foreign" -> new IllegalArgumentException("no such order");
         case "wrapped" -> new IllegalStateException(new NotExecutedException("no leader"));
         case "translated" ->
@@ -332,6 +335,8 @@ class StarterTest {
     assertThat(get("/fail/rejected").body()).contains("seat is required");
     assertThat(get("/fail/invalid").body()).doesNotContain("4111");
     assertThat(get("/fail/undecodable").body()).doesNotContain("4111");
+    assertThat(get("/fail/stored").body()).doesNotContain("4111");
+    assertThat(get("/fail/coded").body()).contains("\"code\":\"NO_SEAT\"", "the request: 7");
     HttpResponse<String> undone = get("/fail/undone");
     assertThat(undone.statusCode()).isEqualTo(500);
     assertThat(undone.body()).doesNotContain("4111");

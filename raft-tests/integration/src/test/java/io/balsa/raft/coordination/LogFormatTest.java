@@ -7,6 +7,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,10 @@ class LogFormatTest {
 
   /** An earlier release does not send the field. */
   private void startEarlierRelease(String id) {
+    startWithFormat(id, 0);
+  }
+
+  private void startWithFormat(String id, int format) {
     ForwardingTransport transport =
         new ForwardingTransport(cluster.network.transport()) {
           @Override
@@ -45,7 +50,7 @@ class LogFormatTest {
                         r.lags(),
                         r.diskHangs(),
                         r.downloadFails(),
-                        0,
+                        format,
                         0)
                     : packet;
             return super.send(to, channel, sent);
@@ -77,13 +82,23 @@ class LogFormatTest {
   private void assertRefused(String reason) {
     assertThatThrownBy(() -> updateIfHeld("n2"))
         .isInstanceOfSatisfying(
-            NotExecutedException.class, e -> assertThat(e.isPermanent()).isTrue())
+            NotExecutedException.class,
+            e -> {
+              assertThat(e.isPermanent()).isTrue();
+              assertThat(e.reason()).isEqualTo(NotExecutedException.Reason.VERSION_NOT_ACTIVE);
+            })
         .hasMessageContaining(reason);
   }
 
   @Test
   void newClusterAcceptsItAtOnce() {
     start("n1", "n2", "n3");
+    assertThat(updateIfHeld("n2")).isPositive();
+  }
+
+  @Test
+  void activatesTheLatestFormatThatAllMembersKnow() {
+    SingleThreadCluster.THREE.forEach(id -> startWithFormat(id, LogFormat.SECOND));
     assertThat(updateIfHeld("n2")).isPositive();
   }
 

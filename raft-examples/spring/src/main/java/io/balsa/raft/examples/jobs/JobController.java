@@ -25,7 +25,7 @@ class JobController {
 
   @GetMapping
   CompletableFuture<Map<String, Job>> list() {
-    return Jobs.QUERIES.send(new Jobs.ListAll(), group::read).thenApply(Jobs.Listing::jobs);
+    return Jobs.QUERIES.call(new Jobs.ListAll(), group::read);
   }
 
   /** Adds or replaces a job. The body is its cron expression. */
@@ -37,11 +37,11 @@ class JobController {
     } catch (IllegalArgumentException e) {
       throw new ResponseStatusException(HttpStatus.BAD_REQUEST, e.getMessage(), e);
     }
-    return Jobs.COMMANDS.send(new Jobs.Put(name, job), group::propose).thenApply(changed -> job);
+    return Jobs.COMMANDS.call(new Jobs.Put(name, job), group::propose);
   }
 
   @DeleteMapping("/{name}")
-  CompletableFuture<Boolean> delete(@PathVariable String name) {
-    return Jobs.COMMANDS.send(new Jobs.Remove(name), group::propose);
+  CompletableFuture<Job> delete(@PathVariable String name) {
+    return Jobs.COMMANDS.call(new Jobs.Remove(name), group::propose);
   }
 }

@@ -38,11 +38,10 @@ class JobRunner {
   /** Returns the jobs as one node knows them, which needs no majority. They can be stale. */
   Map<String, Job> jobs() {
     return Jobs.QUERIES
-        .send(
+        .call(
             new Jobs.ListAll(),
             query -> group.staleRead(Staleness.any(), query).thenApply(StaleRead::value))
-        .join()
-        .jobs();
+        .join();
   }
 
   @Scheduled(fixedDelay = 100)
@@ -71,14 +70,14 @@ class JobRunner {
   }
 
   private void run(String name, Grant grant) throws Exception {
-    Job job = Jobs.QUERIES.send(new Jobs.ListAll(), group::read).get().jobs().get(name);
+    Job job = Jobs.QUERIES.call(new Jobs.ListAll(), group::read).get().get(name);
     if (job == null || !job.isDue()) {
       return; // another replica has just completed this run
     }
     LOG.info("{}: starting the run of {}", name, job.next());
     Thread.sleep(1_000); // the work; it can send grant.token() to a database, as a fencing token
     Jobs.Replace completion = new Jobs.Replace(name, job, job.afterRun(process));
-    if (Jobs.COMMANDS.send(completion, group::propose).get()) {
+    if (Jobs.COMMANDS.call(completion, group::propose).get()) {
       LOG.info("{}: completed the run of {}", name, job.next());
     } else { // after a long pause of this process, or a change of the job
       LOG.warn("{}: the run of {} does not count, because the job has changed", name, job.next());

@@ -50,6 +50,14 @@ class JobServiceTest {
   }
 
   @Test
+  void responseHasTheCodeOfARejection() {
+    ResponseEntity<String> response =
+        http.delete().uri("/jobs/absent").retrieve().toEntity(String.class);
+    assertThat(response.getStatusCode()).isEqualTo(HttpStatus.BAD_REQUEST);
+    assertThat(response.getBody()).contains("\"code\":\"NO_SUCH_JOB\"", "there is no job absent");
+  }
+
+  @Test
   void refusesInvalidSchedules() {
     assertThat(put("report", "daily").getStatusCode()).isEqualTo(HttpStatus.BAD_REQUEST);
   }

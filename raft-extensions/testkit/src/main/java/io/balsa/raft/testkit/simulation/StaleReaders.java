@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It contains all commands applied anywhere before the moment that its age names, by the
  *       clock of the node.
  *   <li>A read with a token sees at least the state of the token.
- *   <li>A read that waits for a change misses none that the node applies before its deadline.
+ *   <li>A read that waits for a change misses none that the node applies before its deadline. A
+ *       wait on the local state also keeps its limit for the age.
  * </ul>
  */
 final class StaleReaders<M extends StateMachine> {
@@ -170,16 +172,26 @@ final class StaleReaders<M extends StateMachine> {
     long before = process.machine().index();
     BooleanSupplier hasChanged = changesWithin(process, timeout());
     AtomicLong seen = new AtomicLong(Long.MAX_VALUE);
+    AtomicLong queriedAt = new AtomicLong();
+    Function<M, @Nullable Long> query =
+        machine -> {
+          queriedAt.set(cluster.timeline().now());
+          seen.set(process.machine().read());
+          return seen.get() > before ? seen.get() : null;
+        };
+    Staleness bound = random.nextBoolean() ? null : randomBound();
+    Duration maxAge = bound == null ? null : bound.maxAge();
     CompletableFuture<Long> change =
-        process
-            .node()
-            .readWhen(
-                TOPIC,
-                machine -> {
-                  seen.set(process.machine().read());
-                  return seen.get() > before ? seen.get() : null;
-                });
-    track(new PendingRead(process, "read when the index exceeds " + before), change, index -> {});
+        bound == null
+            ? process.node().readWhen(TOPIC, query)
+            : process.node().readWhen(bound, TOPIC, query);
+    track(
+        new PendingRead(process, "read when the index exceeds " + before + ", within " + bound),
+        change,
+        index -> checkAge(process, "a waiting read", index, maxAge, queriedAt.get()));
+    if (maxAge != null) {
+      return; // each run may need the leader, so the read can miss a change
+    }
     change.whenComplete((index, failure) -> {
       boolean isMissed = seen.get() <= before && hasChanged.getAsBoolean();
       if (isMissed && !(failure instanceof ClosedException)) {
@@ -212,13 +224,16 @@ final class StaleReaders<M extends StateMachine> {
     }
   }
 
+  private Staleness randomBound() {
+    return switch (random.nextInt(4)) {
+      case 0 -> Staleness.any();
+      case 1 -> Staleness.ofEntries(random.nextInt(10));
+      default -> Staleness.ofAge(Duration.ofMillis(random.nextInt(1000)));
+    };
+  }
+
   private void readStale(SimulatedProcess<M> process) {
-    Staleness bound =
-        switch (random.nextInt(4)) {
-          case 0 -> Staleness.any();
-          case 1 -> Staleness.ofEntries(random.nextInt(10));
-          default -> Staleness.ofAge(Duration.ofMillis(random.nextInt(1000)));
-        };
+    Staleness bound = randomBound();
     RaftNode<M> node = process.node();
     AtomicLong queriedAt = new AtomicLong();
     track(
@@ -240,21 +255,7 @@ final class StaleReaders<M extends StateMachine> {
               + " returned a state that never existed; expected the last command at index "
               + commandAt(read.index()));
     }
-    Map.Entry<Long, Long> missing = firstApplied.higherEntry(read.index());
-    if (read.age() != null && missing != null) {
-      SimulatedClock clock = process.clock();
-      long age = clock.toTime(read.age().toNanos() + clock.largestLag()) + ROUNDING;
-      if (missing.getValue() < queriedAt - age) {
-        fail(
-            process,
-            read
-                + " lacks the command at index "
-                + missing.getKey()
-                + ", applied "
-                + (queriedAt - missing.getValue())
-                + " ns ago");
-      }
-    }
+    checkAge(process, read, read.index(), read.age(), queriedAt);
     long tokenIndex = process.node().token().index();
     if (tokenIndex < read.index()) {
       fail(process, "its token " + tokenIndex + " does not cover " + read);
@@ -262,6 +263,25 @@ final class StaleReaders<M extends StateMachine> {
     ReadToken latest = process.node().token();
     if (!latest.clusterId().equals(NO_CLUSTER)) {
       latestToken = latest;
+    }
+  }
+
+  private void checkAge(
+      SimulatedProcess<M> process,
+      Object read,
+      long index,
+      @Nullable Duration maxAge,
+      long queriedAt) {
+    Map.Entry<Long, Long> missing = firstApplied.higherEntry(index);
+    if (maxAge != null && missing != null) {
+      SimulatedClock clock = process.clock();
+      long age = clock.toTime(maxAge.toNanos() + clock.largestLag()) + ROUNDING;
+      if (missing.getValue() < queriedAt - age) {
+        fail(
+            process,
+            "%s lacks the command at index %d, applied %d ns ago"
+                .formatted(read, missing.getKey(), queriedAt - missing.getValue()));
+      }
     }
   }
 

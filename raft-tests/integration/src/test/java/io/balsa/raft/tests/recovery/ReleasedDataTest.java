@@ -143,6 +143,7 @@ class ReleasedDataTest {
     }
     if (sample == Sample.ENTRIES) {
       parts.add(".* CHECKPOINT at \\d+: \\p{XDigit}{64}"); // with contents
+      parts.add("  -> CommandRejectedException NO_SUCH_KEY: no such key");
     }
     if (sample != Sample.BACKUP) {
       parts.add("  time .*, log format " + LogFormat.LATEST); // in a snapshot

@@ -163,7 +163,7 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.Value>
       return put.value;
     } else if (command instanceof Remove remove) {
       if (!values.containsKey(remove.key)) {
-        throw new CommandRejectedException("no such key");
+        throw CommandRejectedException.withCode("NO_SUCH_KEY", "no such key");
       }
       return values.remove(remove.key);
     } else if (command instanceof RemoveAt later) {

@@ -177,6 +177,15 @@ final class SampleLog {
     application(new Catalog.Put("timed", new Catalog.Nothing()));
     application(new Catalog.RemoveAt("timed", Duration.ofMillis(start + 10_000)));
     application(new Catalog.RemoveAt("Price", Duration.ofMillis(start + 10_000)));
+    Propose rejected =
+        new Propose(
+            replaced.key,
+            replaced.sequence + 1,
+            1,
+            Catalog.CODEC.encode(new Catalog.Remove("absent")));
+    if (SampleGroups.usesApplication(group)) {
+      replaced.propose(rejected.command()); // with a code in the latest format
+    }
     if (hasLatestFormat()) {
       application(new Catalog.Put(LONG_TIMER_NAME, new Catalog.Nothing()));
       application(new Catalog.RemoveAt(LONG_TIMER_NAME, Duration.ofMillis(start + 10_000)));
@@ -190,6 +199,9 @@ final class SampleLog {
 
     // The second half.
     long undone = b.sequence;
+    if (SampleGroups.usesApplication(group)) {
+      log.session(rejected);
+    }
     log.checkpoint();
     for (long sequence = 1; sequence <= 3; sequence++) { // acknowledged, executed, rejected
       log.session(new Propose(a.key, sequence, 1, add(COUNTER, 1000)));

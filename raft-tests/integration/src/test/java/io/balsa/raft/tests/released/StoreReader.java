@@ -2,6 +2,7 @@ package io.balsa.raft.tests.released;
 
 import static io.balsa.raft.tests.released.Transcript.show;
 
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
@@ -82,7 +83,9 @@ final class StoreReader {
         default -> show(response);
       };
     } catch (RaftException e) {
-      return e.getClass().getSimpleName();
+      String code = e instanceof CommandRejectedException rejection ? rejection.code() : "";
+      return e.getClass().getSimpleName()
+          + (code.isEmpty() ? "" : " " + code + ": " + e.getMessage());
     }
   }
 

@@ -17,6 +17,9 @@ final class Fields {
   byte[] data;
   Object nested;
 
+  /** The text that only an outcome has. */
+  String code;
+
   /** Reads the rest of a message without a nested one. */
   Fields read(CodedInputStream in, int dataField) throws IOException {
     return read(in, dataField, NONE, null);
@@ -27,12 +30,16 @@ final class Fields {
       throws IOException {
     Arrays.fill(numbers, 0);
     data = EMPTY;
+    code = "";
     int seen = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       int field = tag >>> 3;
       boolean isNumber = field != dataField && field != nestedField;
       int wireType = isNumber ? MessageWriter.VARINT : MessageWriter.LENGTH_DELIMITED;
-      if (field >= numbers.length || (tag & 7) != wireType) {
+      if (tag == ((PeerFields.OUTCOME_CODE << 3) | MessageWriter.LENGTH_DELIMITED)) {
+        code = in.readString();
+        continue;
+      } else if (field >= numbers.length || (tag & 7) != wireType) {
         RecordCodec.skip(in, tag);
         continue;
       }

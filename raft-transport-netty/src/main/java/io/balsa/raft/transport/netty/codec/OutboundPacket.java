@@ -6,6 +6,7 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -49,6 +50,7 @@ public final class OutboundPacket {
       long size = MAX_HEAD;
       for (int i = 0; i < items.size(); i++) {
         size += MAX_ITEM_HEAD + dataOf(items.get(i)).length;
+        size += items.get(i) instanceof Packet.Outcome o ? 3L * o.code().length() : 0; // in UTF-8
       }
       maxSize = size;
     }
@@ -183,6 +185,9 @@ public final class OutboundPacket {
       out.number(PeerFields.PROPOSAL_ID, p.id());
     } else {
       Packet.Outcome o = (Packet.Outcome) item;
+      if (!o.code().isEmpty()) {
+        out.data(PeerFields.OUTCOME_CODE, o.code().getBytes(StandardCharsets.UTF_8));
+      }
       out.number(PeerFields.OUTCOME_RESULT_BYTES, o.resultBytes());
       out.number(PeerFields.OUTCOME_OFFSET, o.offset());
       out.data(PeerFields.OUTCOME_RESPONSE, o.response());

@@ -206,7 +206,8 @@ public final class PacketDecoder {
         item.numbers[PeerFields.OUTCOME_INDEX],
         item.data,
         item.numbers[PeerFields.OUTCOME_OFFSET],
-        item.numbers[PeerFields.OUTCOME_RESULT_BYTES]);
+        item.numbers[PeerFields.OUTCOME_RESULT_BYTES],
+        item.code);
   }
 
   /** Returns UNKNOWN for the failures of later releases, and null without a failure. */

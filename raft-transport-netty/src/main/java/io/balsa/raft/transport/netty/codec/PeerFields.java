@@ -44,6 +44,7 @@ final class PeerFields {
   static final int OUTCOME_RESPONSE = 4;
   static final int OUTCOME_OFFSET = 5;
   static final int OUTCOME_RESULT_BYTES = 6;
+  static final int OUTCOME_CODE = 7;
 
   private PeerFields() {}
 }
