@@ -63,7 +63,7 @@ public sealed class CommandRejectedException extends NotExecutedException
    * that the codec cannot decode, and {@code balsa.skipped} for one that an operator has skipped.
    *
    * @return the code, or an empty text if there is none. Codes of commands begin with log format 3,
-   *     which becomes active when all members have a release that knows them
+   *     which becomes active when all members know it and no operator holds the version
    */
   public String code() {
     return code;

@@ -144,8 +144,8 @@ public final class DiskReader {
       } else {
         task.result.completeExceptionally(
             new NotExecutedException(
-                "the node no longer has this snapshot, because it was not read for a minute, other"
-                    + " clients took snapshots, or the node has restarted: start the backup again"));
+                "the node no longer has this snapshot: start the backup again. A node keeps a snapshot"
+                    + " only for a few clients, while they read it, and not across a restart"));
       }
     } catch (Exception e) {
       events.warn(Kind.SNAPSHOT, "could not read a snapshot for " + task.receiver + ": " + e);

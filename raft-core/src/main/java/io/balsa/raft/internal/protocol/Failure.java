@@ -86,7 +86,13 @@ public enum Failure {
     return why instanceof NotExecutedException refusal ? refusal.reason().name() : "";
   }
 
-  private static Reason reasonOf(String code) {
+  /**
+   * Returns the reason of a refusal.
+   *
+   * @param code see {@link #codeOf}
+   * @return {@link Reason#OTHER} for no code, and for that of a later release
+   */
+  public static Reason reasonOf(String code) {
     return Stream.of(Reason.values())
         .filter(r -> r.name().equals(code))
         .findAny()

@@ -99,6 +99,7 @@ public final class Activations {
       if (e.getValue().version() < operation.version()) {
         request.failed(
             new NotExecutedException(
+                Reason.VERSION_NOT_ACTIVE,
                 "%s has version %d of the state machine: upgrade it, or remove it from the cluster"
                     .formatted(e.getKey(), e.getValue().version())));
         return;

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.replicas;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.apply.Applier;
@@ -91,12 +92,13 @@ public final class OwnEntries {
   /** The request fails if the node is overloaded or transfers its leadership. */
   boolean append(EntryType type, byte[] data, Completion request) {
     if (!Proposal.fits(type, data, budget)) {
-      request.failed(new NotExecutedException("the leader is overloaded"));
+      request.failed(NotExecutedException.overload("the leader is overloaded"));
       return false;
     }
     Proposal proposal = new Proposal(type, data, request, budget, measurements.now());
     if (!log.test(List.of(proposal))) {
-      proposal.failed(new NotExecutedException("the leader is transferring its leadership"));
+      proposal.failed(
+          new NotExecutedException(Reason.NO_LEADER, "the leader is transferring its leadership"));
       return false;
     }
     if (type == EntryType.TIMER) {

@@ -106,7 +106,7 @@ public class RequestFuture<T> extends ApplicationFuture<T> {
           "the result of the query had no thread for callbacks within its timeout: check the"
               + " callbackExecutor, and whether callbacks block");
     }
-    if (awaitsMajority) {
+    if (awaitsMajority && !waitsForState) {
       return new NotExecutedException(
           Reason.NO_LEADER,
           "the query did not run within its timeout: no majority has confirmed the leader");

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
@@ -164,8 +163,7 @@ final class PendingWrite {
       failure =
           isSent
               ? new OutcomeUnknownException("the write had no result within its timeout")
-              : new NotExecutedException(
-                  Reason.TIMEOUT, "the write got no session within its timeout: try again");
+              : sender.timedOut("the write got no session within its timeout: try again");
     }
     complete(() -> result.completeExceptionally(failure));
   }
@@ -233,7 +231,7 @@ final class PendingWrite {
     boolean isUnknown = cause instanceof RaftException e && e.mayBeExecuted();
     fail(
         isUnknown
-            ? new NotExecutedException("earlier writes have no result: " + cause.getMessage())
+            ? sender.timedOut("earlier writes have no result: " + cause.getMessage())
             : cause);
   }
 

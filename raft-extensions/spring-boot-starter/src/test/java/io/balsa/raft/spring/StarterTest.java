@@ -139,6 +139,8 @@ class StarterTest {
         case "rejected" -> new CommandRejectedException("seat is required");
         case "undone" -> new CommandFailedException("For input string: card 4111");
         case "undecodable" -> undecodable();
+        case "denied" ->
+            NotExecutedException.permanent(NotExecutedException.Reason.NOT_PERMITTED, "4111");
         case "stored" -> new CommandRejectedException("cannot decode the request: card 4111");
         case "coded" ->
             CommandRejectedException.withCode("NO_SEAT", "cannot decode the request: 7");
@@ -307,6 +309,7 @@ class StarterTest {
     assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
     assertThat(refused.body()).doesNotContain("no leader").contains("\"executed\":\"no\"");
     assertThat(get("/fail/invalid").statusCode()).isEqualTo(400);
+    assertThat(get("/fail/denied").statusCode()).isEqualTo(500);
     assertThat(get("/fail/rejected").statusCode()).isEqualTo(400);
     HttpResponse<String> tooLarge = get("/add/" + (80 << 20));
     assertThat(tooLarge.statusCode()).isEqualTo(400);

@@ -229,6 +229,17 @@ class FailureKindsTest {
   }
 
   @Test
+  void readAfterOnANodeThatIsCutOffFindsNoLeader() {
+    deploy();
+    cluster.result(cluster.node("n3").read(VALID));
+    cluster.network.cut("n3", "n1");
+    cluster.result(cluster.node("n1").propose(VALID));
+    cluster.settle();
+    assertThat(refusal(cluster.node("n3").readAfter(cluster.node("n1").token(), VALID)).reason())
+        .isEqualTo(Reason.NO_LEADER);
+  }
+
+  @Test
   void clientGetsCodesAndReasons(@TempDir Path dir) throws IOException {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     String address = transport.address();

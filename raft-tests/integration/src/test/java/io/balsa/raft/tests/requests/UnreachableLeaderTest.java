@@ -57,7 +57,8 @@ class UnreachableLeaderTest {
               List.of(n1, n2).stream()
                   .map(node -> node.propose(TestCluster.bytes(1)))
                   .map(UnreachableLeaderTest::problem)
-                  .anyMatch(problem -> problem.matches(".*could not forward .* n[12]: .*")));
+                  .anyMatch(problem ->
+                      problem.matches(".*the send queue from node n[12] to leader n[12] .*")));
     }
   }
 
