@@ -107,6 +107,7 @@ class FutureOutcomesTest {
       RaftNode.readAfter(ReadToken,Function)      I       T      C      C       C      N       N      N      N     O
       RaftNode.readBarrier()                      -       -      C      C       C      N       N      DN     N     O
       RaftNode.readWhen(String,Function)          -       T      C      C       C      N       N      DN     N     O
+      RaftNode.readWhen(Staleness,String,Function) -      T      C      C       C      N       N      DN     DN    O
       RaftNode.ready()                            -       -      C      C       -      -       -      -      -     -
       RaftNode.requireVersion(int)                N       -      -      -       -      -       -      -      -     -
       RaftNode.snapshot()                         -       N      C      CD      C      N       D      D      D     D
@@ -329,6 +330,8 @@ class FutureOutcomesTest {
               new ReadToken(cluster, token.index() + (throwing ? 0 : 1000)), query);
         }
         case "RaftNode.readWhen(String,Function)" -> node.readWhen("topic", query);
+        case "RaftNode.readWhen(Staleness,String,Function)" ->
+            node.readWhen(Staleness.ofAge(Duration.ZERO), "topic", query);
         case "RaftNode.requireVersion(int)" -> node.requireVersion(2);
         case "RaftNode.snapshot()" -> node.snapshot();
         case "RaftNode.changeConfiguration(UnaryOperator)" ->
