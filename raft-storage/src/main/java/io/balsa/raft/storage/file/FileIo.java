@@ -1,5 +1,7 @@
 package io.balsa.raft.storage.file;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.internal.support.BackgroundLogger;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +18,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -140,6 +143,17 @@ public final class FileIo {
   public static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) { // a link to a directory is one, too
       Files.createDirectories(directory, attributes(directory, DIRECTORY));
+    }
+  }
+
+  /**
+   * Creates the directory of a group, but fails without its parent. Another directory may have
+   * taken the place of the node's, and must stay as it is.
+   */
+  public static void createInExisting(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.readAttributes(requireNonNull(directory.getParent()), BasicFileAttributes.class);
+      createDirectories(directory);
     }
   }
 

@@ -93,6 +93,7 @@ public abstract class AbstractLogStore implements LogStore {
       FileIo.syncDirectory(file.getParent());
       return;
     }
+    FileIo.createInExisting(file.getParent());
     FileIo.createDurably(file.getParent());
     FileIo.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
   }

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs whole nodes on failing disks. Acknowledged commands survive, the node reports the cause, and
@@ -94,8 +96,9 @@ class FailingDiskTest {
   }
 
   /** An operator mounts another disk under a running node, and then the right one again. */
-  @Test
-  void cm15_refusesEmptiedDirectory() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cm15_refusesEmptiedDirectory(boolean takesSnapshot) throws Exception {
     String follower = cluster.followers().get(0);
     SimulatedDisk disk = disks.get(follower);
     Path place = disk.root().resolve("data");
@@ -103,6 +106,10 @@ class FailingDiskTest {
     Files.move(place, away);
     Files.createDirectory(place);
     add(cluster.leader()); // to the open files, which a restart would not find
+    if (takesSnapshot) {
+      cluster.node(follower).snapshot().handle((_, failure) -> failure).join();
+      assertThat(place.resolve("groups")).doesNotExist();
+    }
     Await.until(
         "it reports the cause",
         () ->
