@@ -172,11 +172,14 @@ final class StaleReaders<M extends StateMachine> {
     long before = process.machine().index();
     BooleanSupplier hasChanged = changesWithin(process, timeout());
     AtomicLong seen = new AtomicLong(Long.MAX_VALUE);
-    AtomicLong queriedAt = new AtomicLong();
+    // A run that a quorum has confirmed is recent for the time at which it became due.
+    AtomicLong dueAfter = new AtomicLong(cluster.timeline().now());
     Function<M, @Nullable Long> query =
         machine -> {
-          queriedAt.set(cluster.timeline().now());
           seen.set(process.machine().read());
+          if (seen.get() <= before) {
+            dueAfter.set(cluster.timeline().now());
+          }
           return seen.get() > before ? seen.get() : null;
         };
     Staleness bound = random.nextBoolean() ? null : randomBound();
@@ -188,7 +191,7 @@ final class StaleReaders<M extends StateMachine> {
     track(
         new PendingRead(process, "read when the index exceeds " + before + ", within " + bound),
         change,
-        index -> checkAge(process, "a waiting read", index, maxAge, queriedAt.get()));
+        index -> checkAge(process, "a waiting read", index, maxAge, dueAfter.get()));
     if (maxAge != null) {
       return; // each run may need the leader, so the read can miss a change
     }
