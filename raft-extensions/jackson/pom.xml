@@ -12,8 +12,8 @@
   </parent>
 
   <artifactId>raft-jackson</artifactId>
-  <name>Balsa codec for Jackson</name>
-  <description>Converts records to JSON, for the commands, results and snapshots of a state machine.</description>
+  <name>Balsa tables and codec for Jackson</name>
+  <description>Keeps the state of a state machine in tables, and converts its records to JSON.</description>
 
   <properties>
     <!-- An application's own Jackson 2: the oldest line that can run beside Jackson 3.1. -->
@@ -29,6 +29,10 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

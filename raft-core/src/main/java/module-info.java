@@ -27,6 +27,7 @@ module io.balsa.raft.core {
       io.balsa.raft.testkit;
   exports io.balsa.raft.internal.support to
       io.balsa.raft.coordination,
+      io.balsa.raft.jackson,
       io.balsa.raft.micrometer,
       io.balsa.raft.spring,
       io.balsa.raft.storage,

@@ -60,7 +60,8 @@ public sealed class CommandRejectedException extends NotExecutedException
 
   /**
    * Returns the code of the rejection. Balsa itself uses {@code balsa.undecodable} for a request
-   * that the codec cannot decode, and {@code balsa.skipped} for one that an operator has skipped.
+   * that the codec cannot decode, {@code balsa.unstorable} for a key or a row that a table refuses,
+   * and {@code balsa.skipped} for a command that an operator has skipped.
    *
    * @return the code, or an empty text if there is none. Codes of commands begin with log format 3,
    *     which becomes active when all members know it and no operator holds the version

@@ -16,6 +16,10 @@ public final class UserCodeMonitor {
   private final BooleanSupplier waits;
   private ThreadState threadState;
   private String threadName;
+
+  /** Needs no volatile, because a thread can only find itself here while it is in a call. */
+  private Thread caller;
+
   private long index;
   private volatile String running;
   private volatile long finished;
@@ -57,6 +61,7 @@ public final class UserCodeMonitor {
       threadState = ThreadState.ofCurrentThread();
     }
     threadName = thread.getName();
+    caller = thread;
     index = atIndex;
     running = call;
   }
@@ -69,6 +74,7 @@ public final class UserCodeMonitor {
   }
 
   public void end() {
+    caller = null;
     running = null;
     finished = finished + 1;
     threadState.restore();
@@ -100,6 +106,11 @@ public final class UserCodeMonitor {
   /** Returns whether a call is running; thread-safe. */
   public boolean isBusy() {
     return running != null;
+  }
+
+  /** Returns whether the calling thread is in a call; thread-safe. */
+  public boolean isInCall() {
+    return caller == Thread.currentThread();
   }
 
   /** Returns whether a call of this name is running; thread-safe. */

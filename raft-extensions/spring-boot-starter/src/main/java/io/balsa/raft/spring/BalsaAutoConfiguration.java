@@ -7,5 +7,5 @@ import org.springframework.context.annotation.Import;
 /** Starts the node or the client that {@link BalsaProperties} describe. */
 @AutoConfiguration
 @EnableConfigurationProperties(BalsaProperties.class)
-@Import({NodeConfiguration.class, ClientConfiguration.class})
+@Import({TableConfinement.class, NodeConfiguration.class, ClientConfiguration.class})
 class BalsaAutoConfiguration {}

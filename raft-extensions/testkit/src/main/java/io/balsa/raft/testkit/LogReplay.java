@@ -11,6 +11,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.support.ManagedState;
 import io.balsa.raft.testkit.ContractReplica.Command;
 import io.balsa.raft.testkit.ContractReplica.Entry;
 import io.balsa.raft.testkit.ContractReplica.Response;
@@ -66,7 +67,8 @@ final class LogReplay<M extends StateMachine> {
         runs.forEach(run -> run.expectStateOf(runs.get(0), step.entry()));
       }
     }
-    if (contract.state(runs.get(0).machine) == null) {
+    M replayed = runs.get(0).machine;
+    if (!(replayed instanceof ManagedState) && contract.state(replayed) == null) {
       throw new AssertionError("state() is null, so a replay would miss lost values: override it");
     }
     applyNewCommands(end);

@@ -6,6 +6,7 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.support.ManagedState;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +96,10 @@ public final class StateMachineDriver<M extends StateMachine> {
       Timer timer = next.get();
       timers.remove(timer.name);
       time = timer.time;
-      execute(0, timer.command);
+      CompletableFuture<byte[]> fired = execute(0, timer.command);
+      if (machine instanceof ManagedState && fired.isCompletedExceptionally()) {
+        problems.add(ManagedState.lostTimer(timer.name, fired.exceptionNow()));
+      }
       next = nextTimer(end);
     }
     time = end;
@@ -124,6 +128,7 @@ public final class StateMachineDriver<M extends StateMachine> {
 
   /**
    * Returns the arguments of all calls of {@link CommandContext#reportProblem}, the oldest first.
+   * Like a node, the driver adds each rejected timer of a {@code TableStateMachine}.
    */
   public List<String> problems() {
     return List.copyOf(problems);

@@ -349,7 +349,7 @@ final class SeedRun<M extends StateMachine> {
   private boolean allHaveSettled() {
     return cluster.hosts().stream()
         .filter(SimulatedHost::isUp)
-        .allMatch(host -> settings.workload().hasSettled(host.process().machine().machine()));
+        .allMatch(host -> settings.workload().hasSettled(host.process().machine().unconfined()));
   }
 
   private boolean listenersAreUpToDate() {
@@ -395,6 +395,6 @@ final class SeedRun<M extends StateMachine> {
   }
 
   private @Nullable Object state(SimulatedHost<M> host) {
-    return settings.workload().state(host.process().machine().machine());
+    return settings.workload().state(host.process().machine().unconfined());
   }
 }

@@ -5,6 +5,7 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.internal.support.ManagedState;
 import io.balsa.raft.testkit.invariant.Observation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -185,6 +186,14 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   M machine() {
+    return machine;
+  }
+
+  /** Returns the state machine for the final checks, which read it outside of a query. */
+  M unconfined() {
+    if (machine instanceof ManagedState managed) {
+      managed.confine(() -> true);
+    }
     return machine;
   }
 
