@@ -30,7 +30,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        workload: [registers, locks, map]
+        workload: [registers, tables, locks, map]
     steps:
       - uses: actions/checkout@v7
         with:

@@ -18,6 +18,8 @@
   <properties>
     <!-- An application's own Jackson 2: the oldest line that can run beside Jackson 3.1. -->
     <jackson2.version>2.21.8</jackson2.version>
+    <!-- Guava's tests of collections are written for it. -->
+    <allowed.dependency>junit:junit:*:*:test</allowed.dependency>
   </properties>
 
   <dependencies>
@@ -54,6 +56,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava-testlib</artifactId>
+      <version>${guava.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -3,7 +3,6 @@ package io.balsa.raft.table;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -234,7 +233,7 @@ public final class Table<K, V> {
   }
 
   private NavigableMap<K, V> view(TreePMap<byte[], byte[]> tree) {
-    return Collections.unmodifiableNavigableMap(new TableView<>(this, tree));
+    return new TableView<>(this, tree);
   }
 
   private TreePMap<byte[], byte[]> tree() {

@@ -183,7 +183,7 @@ final class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
   @Override
   public @Nullable Entry<K, V> firstEntry() {
-    return entry(tree.firstEntry());
+    return tree.isEmpty() ? null : decode(tree.firstEntry()); // the tree would throw
   }
 
   @Override
@@ -193,7 +193,7 @@ final class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
   @Override
   public @Nullable Entry<K, V> lastEntry() {
-    return entry(tree.lastEntry());
+    return tree.isEmpty() ? null : decode(tree.lastEntry());
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * --stop-at-first   stop at the first failure
  * --trace           print each decision; for a single seed
  * --hashes          print the trace hash of each seed, to compare two builds
- * --workload W      registers (default), locks or map
+ * --workload W      registers (default), tables, locks or map
  * --own-log         keep the logs in a LogStorage
  * </pre>
  */
@@ -149,6 +149,7 @@ public final class Campaign {
     Workload<?, ?, ?, ?> workload =
         switch (arguments.workload) {
           case "registers" -> new Registers();
+          case "tables" -> Registers.onTables();
           case "locks" -> new LockWorkload();
           case "map" -> new MapWorkload();
           default -> throw new IllegalArgumentException("no workload " + arguments.workload);

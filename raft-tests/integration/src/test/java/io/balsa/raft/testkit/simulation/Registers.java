@@ -37,6 +37,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   private final ThreadLocal<CommandOrder> order = ThreadLocal.withInitial(CommandOrder::new);
 
   private final boolean inSessions;
+  private final boolean hasTables;
 
   /** The session of the service at each node. Each run has its own thread. */
   private final ThreadLocal<Map<RaftNode<Machine>, CompletableFuture<Session>>> sessions =
@@ -51,7 +52,17 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
    * unavailable.
    */
   Registers(boolean inSessions) {
+    this(inSessions, false);
+  }
+
+  private Registers(boolean inSessions, boolean hasTables) {
     this.inSessions = inSessions;
+    this.hasTables = hasTables;
+  }
+
+  /** Returns the same workload for {@link TableRegisters}. */
+  static Registers onTables() {
+    return new Registers(true, true);
   }
 
   /** The operations on a register. */
@@ -78,14 +89,36 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
       }
       return command;
     }
+
+    static Request of(byte[] command) {
+      ByteBuffer in = ByteBuffer.wrap(command);
+      Kind kind = Kind.values()[in.get()];
+      Request request = new Request(kind, in.getInt(), in.getLong(), in.remaining(), Call.DEFAULT);
+      while (in.hasRemaining()) {
+        if ((byte) (request.number + in.position()) != in.get()) {
+          throw new IllegalStateException("a part of the command is missing");
+        }
+      }
+      return request;
+    }
+
+    boolean isRejectedAt(long value) {
+      return kind == Kind.SWAP_IF_EVEN && value % 4 == 1; // other odd values are returned
+    }
   }
 
   /** The registers of one node. */
-  static final class Machine implements StateMachine {
+  interface Machine extends StateMachine {
+    long value(int key);
+
+    Object state();
+  }
+
+  private static final class MapRegisters implements Machine {
     private final Map<Integer, Long> registers = new TreeMap<>();
     private final ThreadLocal<CommandOrder> order;
 
-    private Machine(ThreadLocal<CommandOrder> order) {
+    private MapRegisters(ThreadLocal<CommandOrder> order) {
       this.order = order;
     }
 
@@ -94,22 +127,13 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
       if (!(context instanceof Tentative)) {
         order.get().applied(context.index(), command);
       }
-      ByteBuffer in = ByteBuffer.wrap(command);
-      Kind kind = Kind.values()[in.get()];
-      int key = in.getInt();
-      long number = in.getLong();
-      while (in.hasRemaining()) {
-        if ((byte) (number + in.position()) != in.get()) {
-          throw new IllegalStateException("a part of the command is missing");
-        }
+      Request request = Request.of(command);
+      long before = value(request.key);
+      if (request.isRejectedAt(before)) {
+        throw new CommandRejectedException("the value is odd");
       }
-      long before = value(key);
-      if (kind == Kind.SWAP_IF_EVEN && before % 4 == 1) {
-        throw new CommandRejectedException("the value is odd"); // other odd values are returned
-      }
-      registers.put(key, after(kind, before, number));
-      int size = command.length < HUGE ? Long.BYTES : 1 << 12; // more than can be passed on
-      return ByteBuffer.allocate(size).putLong(before).array();
+      registers.put(request.key, after(request.kind, before, request.number));
+      return response(command, before);
     }
 
     @Override
@@ -144,12 +168,29 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
       }
     }
 
-    long value(int key) {
+    @Override
+    public long value(int key) {
       return registers.getOrDefault(key, 0L);
+    }
+
+    @Override
+    public Object state() {
+      return Map.copyOf(registers);
     }
   }
 
-  private static long after(Kind kind, long value, long number) {
+  static byte[] response(byte[] command, long before) {
+    int size = command.length < HUGE ? Long.BYTES : 1 << 12; // more than can be passed on
+    return ByteBuffer.allocate(size).putLong(before).array();
+  }
+
+  private long decode(Request request, byte[] response) {
+    return hasTables && request.kind != Kind.READ
+        ? TableRegisters.decode(response)
+        : ByteBuffer.wrap(response).getLong();
+  }
+
+  static long after(Kind kind, long value, long number) {
     return switch (kind) {
       case SWAP -> number;
       case SWAP_IF_EVEN -> value % 2 == 0 ? number : value;
@@ -159,7 +200,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
   @Override
   public Machine stateMachine() {
-    return new Machine(order);
+    return hasTables ? new TableRegisters() : new MapRegisters(order);
   }
 
   @Override
@@ -189,7 +230,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
           case IN_SESSION -> proposeInSession(node, request);
           case AT_MOST_ONCE -> propose(new Object(), node::proposeAtMostOnce, request.command());
         };
-    return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
+    return response.thenApply(bytes -> decode(request, bytes));
   }
 
   /** Sends a request from a process that runs no node. */
@@ -198,7 +239,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
         request.kind == Kind.READ
             ? client.read(ByteBuffer.allocate(Integer.BYTES).putInt(request.key).array())
             : pipeline(client, client::propose, request);
-    return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
+    return response.thenApply(bytes -> decode(request, bytes));
   }
 
   /** Proposes the command behind up to two others, which change no value, without waiting. */
@@ -255,7 +296,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
   @Override
   public boolean mayBeOnDisk() {
-    return true;
+    return !hasTables;
   }
 
   @Override
@@ -275,7 +316,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
   @Override
   public Object state(Machine machine) {
-    return Map.copyOf(machine.registers);
+    return machine.state();
   }
 
   /** Called at the end of each run, whose nodes would otherwise remain in memory. */
