@@ -24,9 +24,4 @@ class JobsContractTest extends StateMachineContract<Jobs> {
   private static Job job(RandomGenerator random) {
     return new Job("* * * * * *", Instant.ofEpochSecond(random.nextInt(3)), "none");
   }
-
-  @Override
-  protected Object state(Jobs jobs) {
-    return jobs.query(Jobs.QUERIES.encode(new Jobs.ListAll()));
-  }
 }
