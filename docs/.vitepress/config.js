@@ -84,8 +84,8 @@ export default defineConfig({
     ],
     sidebar: [
       section('Start', 'start', ['tutorial', 'concepts', 'comparison']),
-      section('Guides', 'guides', ['state-machines', 'database', 'client', 'coordination', 'listeners', 'spring',
-        'multi-raft', 'testing', 'upgrading', 'plug-ins', 'switching']),
+      section('Guides', 'guides', ['state-machines', 'own-snapshots', 'database', 'client', 'coordination', 'listeners',
+        'spring', 'multi-raft', 'testing', 'upgrading', 'plug-ins', 'switching']),
       section('Operate', 'operate', ['deployment', 'kubernetes', 'security', 'monitoring', 'runbooks',
         'multi-raft-runbooks', 'troubleshooting']),
       section('Reference', 'reference', ['configuration', 'guarantees', 'metrics', 'tool', 'performance']),

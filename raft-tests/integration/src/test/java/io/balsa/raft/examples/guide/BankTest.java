@@ -6,15 +6,11 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.Returns;
-import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.jackson.JsonCodec;
+import io.balsa.raft.table.Table;
+import io.balsa.raft.table.TableStateMachine;
 import io.balsa.raft.testkit.MemoryCluster;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class BankTest {
@@ -29,14 +25,11 @@ class BankTest {
 
   // docs/guides/state-machines.md ends
 
-  record Image(Map<String, Long> balances) {}
+  private static final class Bank extends TableStateMachine<Command, Object> {
+    private final Table<String, Long> balances = table("balances", String.class, Long.class);
 
-  private static final class Bank implements TypedStateMachine<Command, Object> {
-    private Map<String, Long> balances = new TreeMap<>();
-
-    @Override
-    public RequestCodec<Command, Object> codec() {
-      return CODEC;
+    Bank() {
+      super(CODEC);
     }
 
     @Override
@@ -44,21 +37,11 @@ class BankTest {
       return switch (command) {
         case Deposit(String owner, long cents) -> balances.merge(owner, cents, Long::sum);
         case CloseAll() -> {
-          List<String> owners = List.copyOf(balances.keySet());
+          List<String> owners = List.copyOf(balances.view().keySet());
           balances.clear();
           yield owners;
         }
       };
-    }
-
-    @Override
-    public SnapshotWriter snapshot() {
-      return JsonCodec.snapshot(new Image(new TreeMap<>(balances)));
-    }
-
-    @Override
-    public void restore(InputStream snapshot) throws IOException {
-      balances = new TreeMap<>(JsonCodec.restore(snapshot, Image.class).balances);
     }
   }
 

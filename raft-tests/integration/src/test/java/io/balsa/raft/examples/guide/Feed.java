@@ -4,41 +4,36 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.NotExecutedException.Reason;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.RequestCodec;
 import io.balsa.raft.Staleness;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.jackson.JsonCodec;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.balsa.raft.table.Table;
+import io.balsa.raft.table.TableStateMachine;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import org.pcollections.PVector;
-import org.pcollections.TreePVector;
 
-/** Keeps each command as a change. The command "bug" throws after it has changed the state. */
-public final class Feed implements StateMachine {
-  public record Image(List<String> changes) {}
+/** Keeps each command as a change, under its position. */
+final class Feed extends TableStateMachine<String, Void> {
+  static final RequestCodec<String, Void> CODEC = JsonCodec.of(String.class, Void.class);
 
-  public PVector<String> changes = TreePVector.empty();
+  final Table<Integer, String> changes = table("feed", Integer.class, String.class);
+
+  Feed() {
+    super(CODEC);
+  }
 
   @Override
-  public byte[] apply(CommandContext context, byte[] command) {
-    String change = new String(command, StandardCharsets.UTF_8);
-    changes = changes.plus(change);
-    context.changed("feed");
-    if (change.equals("bug")) {
-      throw new IllegalStateException("a bug");
-    }
+  public Void execute(CommandContext context, String change) {
+    changes.put(changes.size(), change);
     return null;
   }
 
   // docs/guides/client.md begins
   /** Returns up to 100 changes, or null if there are none yet. */
-  public List<String> from(int first) {
-    int end = Math.min(changes.size(), first + 100);
-    return first < end ? List.copyOf(changes.subList(first, end)) : null;
+  List<String> from(int first) {
+    List<String> next = changes.view().tailMap(first).values().stream().limit(100).toList();
+    return next.isEmpty() ? null : next;
   }
 
   static void follow(RaftNode<Feed> node, int position, Consumer<String> subscriber)
@@ -56,21 +51,5 @@ public final class Feed implements StateMachine {
       }
     }
   }
-
   // docs/guides/client.md ends
-
-  @Override
-  public long digest() {
-    return changes.hashCode();
-  }
-
-  @Override
-  public SnapshotWriter snapshot() {
-    return JsonCodec.snapshot(new Image(changes));
-  }
-
-  @Override
-  public void restore(InputStream snapshot) throws IOException {
-    changes = TreePVector.from(JsonCodec.restore(snapshot, Image.class).changes);
-  }
 }

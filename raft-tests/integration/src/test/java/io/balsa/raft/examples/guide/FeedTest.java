@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.guide;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.balsa.raft.testkit.MemoryCluster;
 import io.balsa.raft.testkit.internal.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -29,7 +29,7 @@ class FeedTest {
           });
       Thread.startVirtualThread(feed);
       RaftNode<Feed> writer = cluster.leader().withTimeout(Await.LONG);
-      sent.forEach(change -> writer.propose(change.getBytes(UTF_8)).join());
+      sent.forEach(change -> Feed.CODEC.send(change, writer::propose).join());
       Await.until("the feed has caught up", () -> delivered.size() >= sent.size());
       assertThat(delivered).isEqualTo(sent);
 
@@ -42,12 +42,12 @@ class FeedTest {
   void viewStaysTheSameWhileCommandsContinue() {
     try (MemoryCluster<Feed> cluster = MemoryCluster.start(Feed::new)) {
       RaftNode<Feed> node = cluster.leader().withTimeout(Await.LONG);
-      node.propose("first".getBytes(UTF_8)).join();
+      Feed.CODEC.send("first", node::propose).join();
       // docs/guides/client.md begins
-      List<String> view = node.read(feed -> feed.changes).join(); // a PVector, so nothing is copied
+      NavigableMap<Integer, String> view = node.read(feed -> feed.changes.view()).join();
       // docs/guides/client.md ends
-      node.propose("second".getBytes(UTF_8)).join();
-      assertThat(view).containsExactly("first");
+      Feed.CODEC.send("second", node::propose).join();
+      assertThat(view.values()).containsExactly("first");
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.balsa.raft.examples.guide;
 
 import io.balsa.raft.testkit.StateMachineContract;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 
@@ -17,10 +16,5 @@ class OutboxContractTest extends StateMachineContract<OutboxTest.Shop> {
     long id = random.nextInt(20);
     return OutboxTest.Shop.CODEC.encode(
         random.nextBoolean() ? new OutboxTest.Mail(id) : new OutboxTest.Sent(id));
-  }
-
-  @Override
-  protected Object state(OutboxTest.Shop shop) {
-    return List.copyOf(shop.outbox);
   }
 }

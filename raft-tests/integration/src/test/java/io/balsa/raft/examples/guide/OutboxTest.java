@@ -6,17 +6,13 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
-import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.jackson.JsonCodec;
+import io.balsa.raft.table.Table;
+import io.balsa.raft.table.TableStateMachine;
 import io.balsa.raft.testkit.MemoryCluster;
 import io.balsa.raft.testkit.internal.Await;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,35 +27,21 @@ class OutboxTest {
 
   record Sent(long id) implements Command {}
 
-  static class Shop implements TypedStateMachine<Command, Boolean> {
-    record Image(List<Mail> outbox) {}
+  static class Shop extends TableStateMachine<Command, Mail> {
+    static final RequestCodec<Command, Mail> CODEC = JsonCodec.of(Command.class, Mail.class);
 
-    static final RequestCodec<Command, Boolean> CODEC = JsonCodec.of(Command.class, Boolean.class);
+    final Table<Long, Mail> outbox = table("outbox", Long.class, Mail.class);
 
-    Queue<Mail> outbox = new ArrayDeque<>();
-
-    @Override
-    public RequestCodec<Command, Boolean> codec() {
-      return CODEC;
+    Shop() {
+      super(CODEC);
     }
 
     @Override
-    public Boolean execute(CommandContext context, Command command) {
-      context.changed("outbox");
+    public Mail execute(CommandContext context, Command command) {
       return switch (command) {
-        case Mail mail -> outbox.add(mail);
-        case Sent sent -> outbox.removeIf(mail -> mail.id == sent.id);
+        case Mail mail -> outbox.put(mail.id, mail);
+        case Sent sent -> outbox.remove(sent.id);
       };
-    }
-
-    @Override
-    public SnapshotWriter snapshot() {
-      return JsonCodec.snapshot(new Image(List.copyOf(outbox)));
-    }
-
-    @Override
-    public void restore(InputStream snapshot) throws IOException {
-      outbox = new ArrayDeque<>(JsonCodec.restore(snapshot, Image.class).outbox);
     }
   }
 
@@ -67,7 +49,8 @@ class OutboxTest {
   void sendMails(RaftNode<Shop> node, Consumer<Mail> mailer) throws Exception {
     RaftNode<Shop> waiting = node.withTimeout(Duration.ofDays(7)); // then the task restarts
     while (true) {
-      Mail mail = waiting.readWhen("outbox", shop -> shop.outbox.peek()).get();
+      Mail mail =
+          waiting.readWhen("outbox", shop -> shop.outbox.view().firstEntry()).get().getValue();
       mailer.accept(mail);
       Shop.CODEC.send(new Sent(mail.id()), node::propose).get(); // removes it from the outbox
     }
@@ -78,7 +61,8 @@ class OutboxTest {
   private static void sendMailsWithJoin(RaftNode<Shop> node, Consumer<Mail> mailer) {
     while (true) {
       try {
-        Mail mail = node.readWhen("outbox", shop -> shop.outbox.peek()).join();
+        Mail mail =
+            node.readWhen("outbox", shop -> shop.outbox.view().firstEntry()).join().getValue();
         mailer.accept(mail);
         Shop.CODEC.send(new Sent(mail.id()), node::propose).join();
       } catch (RuntimeException _) {
@@ -120,6 +104,6 @@ class OutboxTest {
 
   private static void send(RaftNode<Shop> node, Mail mail) {
     Shop.CODEC.send(mail, node::propose).join();
-    node.readWhen("outbox", shop -> shop.outbox.isEmpty() ? true : null).join();
+    node.readWhen("outbox", shop -> shop.outbox.size() == 0 ? true : null).join();
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.examples.guide.Presence.Active;
 import io.balsa.raft.testkit.MemoryCluster;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** {@link Presence} on a {@link MemoryCluster}. */
@@ -19,8 +18,7 @@ class PresenceClusterTest {
       cluster.stop(first);
       Presence.CODEC.send(new Active("bob"), cluster.leader()::propose).join();
       RaftNode<Presence> restarted = cluster.restart(first);
-      assertThat(restarted.read(state -> Set.copyOf(state.users)).join())
-          .containsOnly("ann", "bob");
+      assertThat(restarted.read(state -> state.users.view()).join()).containsOnlyKeys("ann", "bob");
     }
   }
 
@@ -35,8 +33,7 @@ class PresenceClusterTest {
       assertThat(cluster.nodes()).isEmpty();
       nodes.forEach(cluster::restart);
       assertThat(cluster.nodes()).hasSize(3);
-      assertThat(cluster.leader().read(state -> Set.copyOf(state.users)).join())
-          .containsOnly("ann");
+      assertThat(cluster.leader().read(state -> state.users.view()).join()).containsOnlyKeys("ann");
     }
   }
 }

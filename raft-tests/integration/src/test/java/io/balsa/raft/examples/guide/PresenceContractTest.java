@@ -1,7 +1,6 @@
 package io.balsa.raft.examples.guide;
 
 import io.balsa.raft.testkit.StateMachineContract;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 class PresenceContractTest extends StateMachineContract<Presence> {
@@ -15,10 +14,5 @@ class PresenceContractTest extends StateMachineContract<Presence> {
     String user = "user" + random.nextInt(20);
     return Presence.CODEC.encode(
         random.nextBoolean() ? new Presence.Active(user) : new Presence.Leave(user));
-  }
-
-  @Override
-  protected Object state(Presence presence) {
-    return new TreeSet<>(presence.users);
   }
 }

@@ -15,9 +15,9 @@ class PresenceRulesTest {
     StateMachineDriver<Presence> driver = new StateMachineDriver<>(new Presence());
     Presence.CODEC.send(new Active("ann"), driver::propose).join();
     driver.advance(Duration.ofSeconds(59));
-    assertThat(driver.stateMachine().users).containsExactly("ann");
+    assertThat(driver.stateMachine().users.view()).containsOnlyKeys("ann");
     driver.advance(Duration.ofSeconds(1)); // the timer fires
-    assertThat(driver.stateMachine().users).isEmpty();
+    assertThat(driver.stateMachine().users.view()).isEmpty();
   }
   // docs/guides/testing.md ends
 }

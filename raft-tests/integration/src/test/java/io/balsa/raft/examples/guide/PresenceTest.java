@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +30,7 @@ class PresenceTest {
 
     @Override
     public byte[] query(byte[] query) {
-      return FIND.execute(query, user -> users.contains(user) ? user : null);
+      return FIND.execute(query, user -> users.containsKey(user) ? user : null);
     }
     // docs/guides/client.md ends
   }
@@ -62,7 +61,7 @@ class PresenceTest {
   void countsUsers() {
     // docs/guides/state-machines.md begins
     int number = Presence.CODEC.send(new Active("ann"), node::propose).join();
-    Set<String> users = node.read(presence -> new TreeSet<>(presence.users)).join();
+    Set<String> users = node.read(presence -> presence.users.view().keySet()).join();
     // docs/guides/state-machines.md ends
     assertThat(number).isEqualTo(1);
     assertThat(users).containsExactly("ann");
@@ -73,7 +72,7 @@ class PresenceTest {
     // docs/guides/client.md begins
     CompletableFuture<String> arrival =
         node.withTimeout(Duration.ofMinutes(5))
-            .readWhen("bob", presence -> presence.users.contains("bob") ? "bob is here" : null);
+            .readWhen("bob", presence -> presence.users.containsKey("bob") ? "bob is here" : null);
     // docs/guides/client.md ends
     node.readBarrier().join();
     assertThat(arrival).isNotDone();

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 class JsonUpgradeTest {
   private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
-  // docs/guides/upgrading.md begins
   /** The second release. The first one had no price. */
   static class Seats implements TypedStateMachine<Seats.Reserve, Seats.Booking> {
     record Reserve(String seat, String user, Integer price) {} // the price is null in old commands
@@ -85,8 +84,6 @@ class JsonUpgradeTest {
       JsonCodec.restore(snapshot, Image.class).bookings.forEach(this::book);
     }
   }
-
-  // docs/guides/upgrading.md ends
 
   static class FirstSeats implements TypedStateMachine<FirstSeats.Reserve, FirstSeats.Booking> {
     record Reserve(String seat, String user) {}
@@ -196,7 +193,7 @@ class JsonUpgradeTest {
     }
   }
 
-  // docs/guides/upgrading.md begins
+  // docs/guides/own-snapshots.md begins
   /** The second release adds the attempts of each user to the snapshot and the digest. */
   static class CountingSeats extends FirstSeats {
     record Image(Map<String, Booking> bookings, int format, Map<String, Integer> attempts) {}
@@ -246,7 +243,7 @@ class JsonUpgradeTest {
     }
   }
 
-  // docs/guides/upgrading.md ends
+  // docs/guides/own-snapshots.md ends
 
   @Test
   void allNodesRollBackUntilTheActivation() {

@@ -9,7 +9,6 @@ import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.core.Message;
-import io.balsa.raft.examples.guide.Feed;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.status.NodeStatus;
