@@ -304,7 +304,7 @@ sealed interface JsonForm {
           throw new InvalidValue(
               ("it has a value in the field \"%1$s\", which %2$s lacks. After a rename, keep the"
                       + " stored name with @JsonProperty(\"%1$s\"). If a later release has added the"
-                      + " field, run that release. To drop the values, add"
+                      + " field, run that release. To ignore the values, add"
                       + " @JsonIgnoreProperties(\"%1$s\")")
                   .formatted(name, type.getSimpleName()));
         }

@@ -47,9 +47,9 @@ import org.pcollections.TreePMap;
  *       not stored. So a new component changes no row until it has a value, and a collection or an
  *       optional that was null is read as empty.
  *   <li>The names of components, enum constants and sealed subtypes are stored. After a rename of a
- *       component or a constant, keep its stored name with {@code @JsonProperty}. To drop the
- *       values of a removed component, name it in {@code @JsonIgnoreProperties}. All other
- *       annotations have no effect, so none can hide a part of the state.
+ *       component or a constant, keep its stored name with {@code @JsonProperty}. To remove a
+ *       component, name it in {@code @JsonIgnoreProperties}; a row keeps the old value until it is
+ *       written again. All other annotations have no effect, so none can hide a part of the state.
  *   <li>A named module must open the package of its records to {@code io.balsa.raft.jackson}.
  * </ul>
  *

@@ -6,6 +6,7 @@ import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.internal.support.ManagedState;
+import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -209,6 +210,7 @@ public abstract class TableStateMachine<C, R extends @Nullable Object>
    * @hidden
    */
   @Override
+  @Unstable
   public final void confine(BooleanSupplier isInCall) {
     tables().confine(isInCall);
   }

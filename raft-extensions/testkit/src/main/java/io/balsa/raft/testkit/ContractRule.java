@@ -18,7 +18,7 @@ enum ContractRule {
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   RESULT_TYPE("execute() must return the type that the command declares with Returns, or null"),
   REJECTION("a rejected command must change nothing"),
-  POISON("a state machine must execute each command, or reject it before any change"),
+  POISON("a state machine must execute each command, or reject it without an effect"),
   APPLIED_INDEX(
       "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first"),
   BATCHES(

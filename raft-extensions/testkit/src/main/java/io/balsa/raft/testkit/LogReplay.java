@@ -54,24 +54,34 @@ final class LogReplay<M extends StateMachine> {
           "%s has version %d, but oldestVersion() is %d: delete the file once no log, snapshot or backup has its version"
               .formatted(file, end.version(), contract.oldestVersion()));
     }
+    boolean hasTables = scope.create() instanceof ManagedState;
+    if (hasTables) { // their restore names a lost table or field, and a digest does not
+      steps.stream().filter(this::hasSnapshot).forEach(this::restored);
+    }
     if (isSupported(steps.get(0))) {
       runs.add(new Run(OLD_COMMANDS, "the start"));
     }
     for (Step step : steps) {
       runs.forEach(run -> run.expect(step.entry(), step.effect()));
-      if (step.snapshot() != null && isSupported(step)) {
-        Run restored =
-            new Run(OLD_SNAPSHOTS, "its snapshot at index " + step.entry().context().index());
-        runs.add(restored);
-        restored.restore(step);
+      if (hasSnapshot(step)) {
+        runs.add(restored(step));
         runs.forEach(run -> run.expectStateOf(runs.get(0), step.entry()));
       }
     }
-    M replayed = runs.get(0).machine;
-    if (!(replayed instanceof ManagedState) && contract.state(replayed) == null) {
+    if (!hasTables && contract.state(runs.get(0).machine) == null) {
       throw new AssertionError("state() is null, so a replay would miss lost values: override it");
     }
     applyNewCommands(end);
+  }
+
+  private boolean hasSnapshot(Step step) {
+    return step.snapshot() != null && isSupported(step);
+  }
+
+  private Run restored(Step step) {
+    Run run = new Run(OLD_SNAPSHOTS, "its snapshot at index " + step.entry().context().index());
+    run.restore(step);
+    return run;
   }
 
   private boolean isSupported(Step step) {
