@@ -133,13 +133,13 @@ public final class NodeOptions {
    * Runs the node until its standard input ends.
    *
    * @param version the version of the state machine
-   * @param value returns the value of the state machine for the node's status
+   * @param value creates the source of the state machine's value in the node's status
    * @param endpoint creates the handler of HTTP requests
    */
   public <M extends StateMachine> int run(
       M stateMachine,
       int version,
-      LongSupplier value,
+      Function<RaftNode<M>, LongSupplier> value,
       Function<RaftNode<M>, HttpService.Endpoint> endpoint)
       throws IOException {
     String address = address();
@@ -159,7 +159,7 @@ public final class NodeOptions {
             .retainedLog(0) // only so that the demonstration can compact a short log
             .start();
     HttpService.Endpoint requests = endpoint.apply(node);
-    HttpService http = HttpService.start(server, node, value, requests);
+    HttpService http = HttpService.start(server, node, value.apply(node), requests);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> close(requests, node, http), "close"));
     System.out.println(READY);
     awaitEndOf(System.in);

@@ -22,6 +22,6 @@ public final class CounterNode implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PublishedCounter counter = new PublishedCounter();
-    return options.run(counter, 1, counter::value, CounterHttp::new);
+    return options.run(counter, 1, _ -> counter::value, CounterHttp::new);
   }
 }

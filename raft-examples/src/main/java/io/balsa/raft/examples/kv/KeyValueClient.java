@@ -130,7 +130,7 @@ public final class KeyValueClient {
   }
 
   private Outcome<KeyValueResult> propose(KeyValueCommand change) throws IOException {
-    return cluster.propose(change.since(), change.encode(), KeyValueResult::decode);
+    return cluster.propose(change.since(), change.encode(), KeyValueStore.CODEC::decodeResult);
   }
 
   private static String checked(String key) {

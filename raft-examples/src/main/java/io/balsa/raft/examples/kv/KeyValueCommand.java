@@ -91,51 +91,47 @@ public sealed interface KeyValueCommand {
   }
 
   /**
-   * Decodes a command; returns null if it is invalid.
+   * Decodes a command. The codec rejects one that is truncated or invalid.
    *
    * @throws UnknownCommandException if a later version of the store has introduced it
    */
   static KeyValueCommand decode(byte[] command) {
     ByteBuffer bytes = ByteBuffer.wrap(command);
-    if (bytes.remaining() < 1) {
-      return null;
-    }
     int first = bytes.get();
     int kind = first & ~CONDITIONAL;
     boolean conditional = first != kind;
     if (kind < PUT || kind > APPEND) {
       throw new UnknownCommandException("kind " + kind);
     }
-    if (bytes.remaining() < (conditional ? 8 : 0) + 2) {
-      return null;
-    }
     long expected = conditional ? bytes.getLong() : ANY;
-    int keyLength = bytes.getShort() & 0xffff;
-    if (expected < (conditional ? ABSENT : ANY) || bytes.remaining() < keyLength) {
-      return null;
+    if (conditional && expected < ABSENT) {
+      throw new IllegalArgumentException("a version must not be negative: " + expected);
     }
-    String key = key(bytes.slice(bytes.position(), keyLength));
-    byte[] rest = new byte[bytes.remaining() - keyLength];
-    bytes.position(bytes.position() + keyLength).get(rest);
-    if (key == null || rest.length > MAX_VALUE) {
-      return null;
+    byte[] encodedKey = new byte[bytes.getShort() & 0xffff];
+    bytes.get(encodedKey);
+    String key = key(ByteBuffer.wrap(encodedKey));
+    if (bytes.remaining() > (kind == DELETE ? 0 : MAX_VALUE)) {
+      throw new IllegalArgumentException("the value is too long: " + bytes.remaining() + " bytes");
     }
+    byte[] value = new byte[bytes.remaining()];
+    bytes.get(value);
     return switch (kind) {
-      case PUT -> new Put(key, rest, expected);
-      case APPEND -> new Append(key, rest, expected);
-      default -> rest.length == 0 ? new Delete(key, expected) : null;
+      case PUT -> new Put(key, value, expected);
+      case APPEND -> new Append(key, value, expected);
+      default -> new Delete(key, expected);
     };
   }
 
-  /** Decodes a key; returns null if it is invalid. */
+  /** Decodes a key, or throws an {@link IllegalArgumentException}. */
   static String key(ByteBuffer bytes) {
     if (bytes.remaining() == 0 || bytes.remaining() > MAX_KEY) {
-      return null;
+      throw new IllegalArgumentException(
+          "a key must have 1 to " + MAX_KEY + " bytes: got " + bytes.remaining());
     }
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-    } catch (CharacterCodingException e) {
-      return null; // replacing invalid bytes would map different keys to one
+    } catch (CharacterCodingException e) { // replacing invalid bytes would map two keys to one
+      throw new IllegalArgumentException("a key must be valid UTF-8", e);
     }
   }
 

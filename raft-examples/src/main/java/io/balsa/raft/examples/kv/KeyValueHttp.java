@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The HTTP interface of the key-value store.
@@ -57,6 +60,22 @@ public final class KeyValueHttp implements HttpService.Endpoint {
     this.node = node;
   }
 
+  /**
+   * Counts the keys for the node's status. Only a query can read a table, so a node that is busy or
+   * serves no queries reports the previous count.
+   */
+  public static LongSupplier keyCount(RaftNode<KeyValueStore> node) {
+    AtomicLong latest = new AtomicLong();
+    return () -> {
+      node.staleRead(Staleness.any(), store -> store.entries.size())
+          .thenAccept(count -> latest.set(count.value()))
+          .orTimeout(1, TimeUnit.SECONDS)
+          .exceptionally(_ -> null)
+          .join();
+      return latest.get();
+    };
+  }
+
   /** An invalid request; the message gives the reason. */
   private static final class BadRequestException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -82,7 +101,7 @@ public final class KeyValueHttp implements HttpService.Endpoint {
   }
 
   private CompletableFuture<Response> read(String key, String query) throws BadRequestException {
-    Function<KeyValueStore, KeyValueStore.Versioned> lookup = store -> store.get(key);
+    Function<KeyValueStore, KeyValueStore.Versioned> lookup = store -> store.entries.get(key);
     if (query == null) {
       return node.read(lookup).thenApply(this::found);
     } else if (query.equals(LEASE_READ)) {
@@ -152,11 +171,11 @@ public final class KeyValueHttp implements HttpService.Endpoint {
 
   private CompletableFuture<Response> propose(KeyValueCommand change) {
     return node.requireVersion(change.since())
-        .thenCompose(active -> node.propose(change.encode()))
-        .thenApply(result -> response(change, KeyValueResult.decode(result)));
+        .thenCompose(active -> KeyValueStore.CODEC.send(change, node::propose))
+        .thenApply(this::response);
   }
 
-  private Response response(KeyValueCommand change, KeyValueResult result) {
+  private Response response(KeyValueResult result) {
     long version = result.version();
     return switch (result.result()) {
       case DONE ->
@@ -168,7 +187,6 @@ public final class KeyValueHttp implements HttpService.Endpoint {
               ? Response.of(HttpService.CONFLICT, "the key does not exist")
               : new Response(HttpService.CONFLICT, headers(version), new byte[0]);
       case TOO_LARGE -> tooLarge();
-      case INVALID -> throw new IllegalStateException("the store rejected " + change);
     };
   }
 

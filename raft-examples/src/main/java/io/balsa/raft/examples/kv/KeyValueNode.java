@@ -22,7 +22,7 @@ public final class KeyValueNode implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    KeyValueStore store = new KeyValueStore();
-    return options.run(store, KeyValueStore.VERSION, store::size, KeyValueHttp::new);
+    return options.run(
+        new KeyValueStore(), KeyValueStore.VERSION, KeyValueHttp::keyCount, KeyValueHttp::new);
   }
 }

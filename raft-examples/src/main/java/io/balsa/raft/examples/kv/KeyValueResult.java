@@ -3,7 +3,7 @@ package io.balsa.raft.examples.kv;
 import java.nio.ByteBuffer;
 
 /**
- * The result of a command of a {@link KeyValueStore}. Its encoding has 9 bytes.
+ * The result of a command of a {@link KeyValueStore}.
  *
  * @param result whether the command changed the store
  * @param version the version that was written or deleted, 0 if there was nothing to delete. After a
@@ -20,18 +20,15 @@ public record KeyValueResult(Result result, long version) {
     /** The key has another version than required. Nothing was changed. */
     CONFLICT,
 
-    /** The command is invalid. Nothing was changed. */
-    INVALID,
-
     /** The value would exceed 1 MiB. Nothing was changed. */
     TOO_LARGE
   }
 
-  public byte[] encode() {
+  byte[] encode() {
     return ByteBuffer.allocate(BYTES).put((byte) result.ordinal()).putLong(version).array();
   }
 
-  public static KeyValueResult decode(byte[] encoded) {
+  static KeyValueResult decode(byte[] encoded) {
     ByteBuffer bytes = ByteBuffer.wrap(encoded);
     return new KeyValueResult(Result.values()[bytes.get()], bytes.getLong());
   }

@@ -25,6 +25,7 @@ public final class LockNode implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     CoordinationState state = new CoordinationState();
-    return options.run(state, 1, state::lockCount, node -> new LockHttp(Coordination.of(node)));
+    return options.run(
+        state, 1, _ -> state::lockCount, node -> new LockHttp(Coordination.of(node)));
   }
 }

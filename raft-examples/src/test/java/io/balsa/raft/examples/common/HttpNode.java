@@ -41,7 +41,7 @@ public final class HttpNode implements AutoCloseable {
       Path directory,
       M machine,
       int version,
-      LongSupplier value,
+      Function<RaftNode<M>, LongSupplier> value,
       Function<RaftNode<M>, HttpService.Endpoint> endpoint)
       throws IOException {
     HttpServer server = HttpService.bind(0);
@@ -54,7 +54,7 @@ public final class HttpNode implements AutoCloseable {
             .transport(NettyTransport.insecure(address))
             .electionTimeout(Duration.ofMillis(100))
             .start();
-    HttpService service = HttpService.start(server, node, value, endpoint.apply(node));
+    HttpService service = HttpService.start(server, node, value.apply(node), endpoint.apply(node));
     return new HttpNode(address, LOCAL + server.getAddress().getPort(), node, service);
   }
 

@@ -19,7 +19,7 @@ class CounterHttpTest {
   @BeforeEach
   void start() throws Exception {
     PublishedCounter counter = new PublishedCounter();
-    node = HttpNode.start(directory, counter, 1, counter::value, CounterHttp::new);
+    node = HttpNode.start(directory, counter, 1, _ -> counter::value, CounterHttp::new);
   }
 
   @AfterEach

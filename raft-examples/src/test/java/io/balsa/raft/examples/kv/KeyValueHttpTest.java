@@ -31,7 +31,9 @@ class KeyValueHttpTest {
   @BeforeEach
   void start() throws Exception {
     KeyValueStore store = new KeyValueStore();
-    node = HttpNode.start(directory, store, KeyValueStore.VERSION, store::size, KeyValueHttp::new);
+    node =
+        HttpNode.start(
+            directory, store, KeyValueStore.VERSION, KeyValueHttp::keyCount, KeyValueHttp::new);
   }
 
   @AfterEach
@@ -148,6 +150,7 @@ class KeyValueHttpTest {
   @Test
   void closedNodeReportsNotExecuted() throws Exception {
     send(request("/keys/a").PUT(BodyPublishers.ofString("1")));
+    assertThat(send(request("/status")).body()).contains("health: OK", "value: 1");
     node.node().close();
     HttpResponse<String> put = send(request("/keys/a").PUT(BodyPublishers.ofString("2")));
     assertThat(put.statusCode()).isEqualTo(410);

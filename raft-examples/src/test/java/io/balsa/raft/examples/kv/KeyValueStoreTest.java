@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.UnknownCommandException;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,36 +41,24 @@ class KeyValueStoreTest {
     }
   }
 
-  /** A captured snapshot, and the content of the store at that time. */
-  private record Captured(SnapshotWriter writer, Map<String, String> content) {}
-
   @Test
-  void matchesTreeMapAndCapturesConsistentSnapshots() throws IOException {
+  void matchesTreeMap() {
     RandomGenerator random = new SplittableRandom(1);
     ReferenceStore reference = new ReferenceStore();
-    List<Captured> snapshots = new ArrayList<>();
     for (int i = 0; i < OPERATIONS; i++) {
       KeyValueCommand change = change(random);
-      index += random.nextInt(1, 3);
-      assertThat(KeyValueResult.decode(store.apply(CommandContext.of(index), change.encode())))
+      index += random.nextInt(2);
+      assertThat(apply(change))
           .as("%d %s", index, change)
           .isEqualTo(reference.apply(index, change));
-      if (random.nextInt(50) == 0) {
-        snapshots.add(new Captured(store.snapshot(), new TreeMap<>(reference.map)));
-      }
     }
     assertThat(content(store)).isEqualTo(reference.map);
-    for (Captured captured : snapshots) {
-      KeyValueStore restored = new KeyValueStore();
-      restored.restore(new ByteArrayInputStream(written(captured.writer)));
-      assertThat(content(restored)).isEqualTo(captured.content);
-    }
   }
 
   /** Returns a random command. Many of the conditional ones expect the current version. */
   private KeyValueCommand change(RandomGenerator random) {
     String key = "k" + random.nextInt(60);
-    KeyValueStore.Versioned found = store.get(key);
+    KeyValueStore.Versioned found = store.entries.get(key);
     long version = found == null ? 0 : found.version();
     long expected =
         switch (random.nextInt(6)) {
@@ -84,80 +69,6 @@ class KeyValueStoreTest {
     return random.nextInt(3) == 0
         ? new KeyValueCommand.Delete(key, expected)
         : new KeyValueCommand.Put(key, bytes("v" + random.nextInt()), expected);
-  }
-
-  @Test
-  void restoredStoreMatchesReplayedStore() throws IOException {
-    RandomGenerator random = new SplittableRandom(2);
-    KeyValueStore other = new KeyValueStore();
-    for (int i = 0; i < OPERATIONS; i++) {
-      if (i % 200 == 100) {
-        KeyValueStore restored = new KeyValueStore();
-        restored.apply(
-            CommandContext.of(1),
-            new KeyValueCommand.Put("gone", bytes("x"), KeyValueCommand.ANY).encode());
-        restored.restore(new ByteArrayInputStream(written(other.snapshot())));
-        other = restored;
-      }
-      byte[] command = change(random).encode();
-      index++;
-      assertThat(other.apply(CommandContext.of(index), command))
-          .isEqualTo(store.apply(CommandContext.of(index), command));
-      assertThat(content(other)).isEqualTo(content(store));
-    }
-    assertThat(written(other.snapshot())).isEqualTo(written(store.snapshot()));
-  }
-
-  @Test
-  void failedRestoreKeepsOldState() throws IOException {
-    put("a", "1");
-    put("b", "2");
-    byte[] image = written(store.snapshot());
-    KeyValueStore other = new KeyValueStore();
-    other.apply(
-        CommandContext.of(7),
-        new KeyValueCommand.Put("old", bytes("state"), KeyValueCommand.ANY).encode());
-    Map<String, String> before = content(other);
-    for (int length = 0; length < image.length; length++) {
-      byte[] part = Arrays.copyOf(image, length);
-      assertRefused(other, part);
-      assertThat(content(other)).as("after %d bytes", length).isEqualTo(before);
-    }
-    assertRefused(other, Arrays.copyOf(image, image.length + 1));
-    for (int i = 0; i < 8 + 2; i++) { // format, number of keys, and length of the first key
-      byte[] changed = image.clone();
-      changed[i] ^= (byte) 0x80;
-      assertRefused(other, changed);
-    }
-    assertThat(content(other)).isEqualTo(before);
-  }
-
-  @Test
-  void rejectsSnapshotWithUnsortedKeys() throws IOException {
-    put("a", "1");
-    put("b", "2");
-    String image = new String(written(store.snapshot()), StandardCharsets.ISO_8859_1);
-    for (String wrong : List.of("a", "A", "\u00ff")) {
-      byte[] bytes = image.replace("b", wrong).getBytes(StandardCharsets.ISO_8859_1);
-      assertRefused(new KeyValueStore(), bytes);
-    }
-  }
-
-  private static void assertRefused(KeyValueStore store, byte[] image) {
-    assertThatThrownBy(() -> store.restore(new ByteArrayInputStream(image)))
-        .isInstanceOf(IOException.class);
-  }
-
-  @Test
-  void snapshotSharesTheState() {
-    for (int i = 0; i < 50_000; i++) {
-      put("k" + i, "v");
-    }
-    Map<String, KeyValueStore.Versioned> before = store.tree();
-    for (int i = 0; i < 1_000_000; i++) {
-      store.snapshot();
-    }
-    assertThat(store.tree()).as("shared, not copied").isSameAs(before);
   }
 
   @Test
@@ -182,7 +93,7 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void reportsInvalidCommands() {
+  void rejectsInvalidCommands() {
     byte[] good = new KeyValueCommand.Put("key", bytes("value"), 0).encode();
     List<byte[]> invalid = new ArrayList<>();
     for (int length = 0; length < good.length - 5; length++) {
@@ -200,11 +111,10 @@ class KeyValueStoreTest {
     notUtf8[notUtf8.length - 1] = (byte) 0xff;
     invalid.add(notUtf8);
     for (byte[] command : invalid) {
-      KeyValueResult result =
-          KeyValueResult.decode(store.apply(CommandContext.of(++index), command));
-      assertThat(result).isEqualTo(new KeyValueResult(KeyValueResult.Result.INVALID, 0));
+      assertThatThrownBy(() -> store.apply(CommandContext.of(++index), command))
+          .isInstanceOf(CommandRejectedException.class);
     }
-    assertThat(store.size()).isZero();
+    assertThat(store.entries.size()).isZero();
   }
 
   @Test
@@ -221,11 +131,11 @@ class KeyValueStoreTest {
         new KeyValueCommand.Append("a", bytes("12"), KeyValueCommand.ANY);
     apply(append);
     apply(append);
-    assertThat(store.get("a").value()).isEqualTo(bytes("1212"));
+    assertThat(store.entries.get("a").value()).isEqualTo(bytes("1212"));
     byte[] most = new byte[KeyValueCommand.MAX_VALUE - 3];
     assertThat(apply(new KeyValueCommand.Append("a", most, KeyValueCommand.ANY)).result())
         .isEqualTo(KeyValueResult.Result.TOO_LARGE);
-    assertThat(store.get("a").value()).isEqualTo(bytes("1212"));
+    assertThat(store.entries.get("a").value()).isEqualTo(bytes("1212"));
   }
 
   @Test
@@ -266,23 +176,17 @@ class KeyValueStoreTest {
   }
 
   private KeyValueResult apply(KeyValueCommand change) {
-    return KeyValueResult.decode(store.apply(CommandContext.of(++index), change.encode()));
+    return KeyValueStore.CODEC.decodeResult(
+        store.apply(CommandContext.of(++index), change.encode()));
   }
 
   private static Map<String, String> content(KeyValueStore store) {
     Map<String, String> content = new LinkedHashMap<>();
     store
-        .tree()
-        .entrySet()
-        .forEach(n ->
-            content.put(n.getKey(), n.getValue().version() + " " + text(n.getValue().value())));
+        .entries
+        .view()
+        .forEach((key, row) -> content.put(key, row.version() + " " + text(row.value())));
     return content;
-  }
-
-  private static byte[] written(SnapshotWriter writer) throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    writer.writeTo(out);
-    return out.toByteArray();
   }
 
   private static byte[] bytes(String text) {

@@ -27,7 +27,7 @@ class LockHttpTest {
   @BeforeEach
   void start() throws Exception {
     CoordinationState state = new CoordinationState();
-    node = HttpNode.start(directory, state, 1, () -> 0, n -> new LockHttp(Coordination.of(n)));
+    node = HttpNode.start(directory, state, 1, _ -> () -> 0, n -> new LockHttp(Coordination.of(n)));
     other = Coordination.of(node.node(), state);
   }
 

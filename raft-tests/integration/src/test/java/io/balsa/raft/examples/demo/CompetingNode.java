@@ -48,7 +48,7 @@ final class CompetingNode implements Callable<Integer>, HttpService.Endpoint {
 
   @Override
   public Integer call() throws IOException {
-    return options.run(new CoordinationState(), 1, () -> 0, this::start);
+    return options.run(new CoordinationState(), 1, _ -> () -> 0, this::start);
   }
 
   private HttpService.Endpoint start(RaftNode<CoordinationState> node) {

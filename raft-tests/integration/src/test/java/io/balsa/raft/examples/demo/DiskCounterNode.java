@@ -47,7 +47,7 @@ final class DiskCounterNode implements Callable<Integer>, StateMachine {
     if (Files.exists(database)) {
       decode(Files.readAllBytes(database));
     }
-    return options.run(this, 1, () -> count, DiskCounterNode::endpoint);
+    return options.run(this, 1, _ -> () -> count, DiskCounterNode::endpoint);
   }
 
   /** Answers each HTTP request with a linearizable read of this replica. */

@@ -66,7 +66,7 @@ interface KeyValueAccess {
           client
               .requireVersion(append.since())
               .thenCompose(active -> client.propose(append.encode())),
-          KeyValueResult::decode);
+          KeyValueStore.CODEC::decodeResult);
     }
 
     @Override
@@ -75,7 +75,8 @@ interface KeyValueAccess {
     }
 
     private Outcome<KeyValueResult> propose(KeyValueCommand change) {
-      return ClusterClient.await(client.propose(change.encode()), KeyValueResult::decode);
+      return ClusterClient.await(
+          client.propose(change.encode()), KeyValueStore.CODEC::decodeResult);
     }
   }
 }

@@ -38,10 +38,10 @@ class RollingUpgradeIT {
   /** Version 1 of the store. Contrary to the documentation, it responds to unknown commands. */
   private static final class FirstStore extends KeyValueStore {
     @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      return command[0] == KeyValueCommand.APPEND
-          ? new KeyValueResult(KeyValueResult.Result.INVALID, KeyValueCommand.ABSENT).encode()
-          : super.apply(context, command);
+    public KeyValueResult execute(CommandContext context, KeyValueCommand command) {
+      return command instanceof KeyValueCommand.Append
+          ? new KeyValueResult(KeyValueResult.Result.CONFLICT, KeyValueCommand.ABSENT)
+          : super.execute(context, command);
     }
   }
 
@@ -66,7 +66,7 @@ class RollingUpgradeIT {
     @Override
     public Integer call() throws IOException {
       KeyValueStore store = new FirstStore();
-      return options.run(store, version, store::size, KeyValueHttp::new);
+      return options.run(store, version, KeyValueHttp::keyCount, KeyValueHttp::new);
     }
   }
 

@@ -1,10 +1,6 @@
 package io.balsa.raft.examples.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.balsa.raft.testkit.StateMachineContract;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.random.RandomGenerator;
 
 class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
@@ -28,19 +24,5 @@ class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
     byte[] value = new byte[random.nextInt(50)];
     random.nextBytes(value);
     return value;
-  }
-
-  @Override
-  protected Object state(KeyValueStore store) {
-    List<String> content = new ArrayList<>();
-    store
-        .tree()
-        .entrySet()
-        .forEach(node ->
-            content.add(
-                node.getKey()
-                    + node.getValue().version()
-                    + new String(node.getValue().value(), UTF_8)));
-    return content;
   }
 }

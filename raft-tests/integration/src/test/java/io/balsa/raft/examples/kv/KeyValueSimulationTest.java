@@ -7,8 +7,6 @@ import io.balsa.raft.examples.kv.KeyValueStore.Versioned;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.simulation.Simulation;
 import io.balsa.raft.testkit.simulation.Workload;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +45,7 @@ class KeyValueSimulationTest {
     @Override
     public CompletableFuture<String> execute(RaftNode<KeyValueStore> node, Request request) {
       return switch (request.kind()) {
-        case GET -> node.read(store -> text(store.get(request.key())));
+        case GET -> node.read(store -> text(store.entries.get(request.key())));
         case PUT -> propose(node, put(request, KeyValueCommand.ANY)).thenApply(done -> "put");
         case APPEND -> propose(node, append(request)).thenApply(done -> "appended");
         case DELETE ->
@@ -59,7 +57,7 @@ class KeyValueSimulationTest {
 
     /** Retries after a conflict; another client has made progress then. */
     private static CompletableFuture<String> swap(RaftNode<KeyValueStore> node, Request request) {
-      return node.read(store -> new Seen(store.get(request.key())))
+      return node.read(store -> new Seen(store.entries.get(request.key())))
           .thenCompose(seen ->
               propose(node, put(request, seen.version()))
                   .thenCompose(receipt ->
@@ -86,7 +84,7 @@ class KeyValueSimulationTest {
 
     private static CompletableFuture<KeyValueResult> propose(
         RaftNode<KeyValueStore> node, KeyValueCommand change) {
-      return node.proposeAtMostOnce(change.encode()).thenApply(KeyValueResult::decode);
+      return KeyValueStore.CODEC.send(change, node::proposeAtMostOnce);
     }
 
     private static String text(Versioned found) {
@@ -95,13 +93,7 @@ class KeyValueSimulationTest {
 
     @Override
     public Object state(KeyValueStore store) {
-      List<String> content = new ArrayList<>();
-      store
-          .tree()
-          .entrySet()
-          .forEach(
-              n -> content.add(n.getKey() + "@" + n.getValue().version() + text(n.getValue())));
-      return content;
+      return store.digest();
     }
   }
 }
