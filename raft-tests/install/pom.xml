@@ -14,7 +14,7 @@
   <artifactId>raft-install-test</artifactId>
   <packaging>pom</packaging>
   <name>Balsa installation test</name>
-  <description>Builds and runs the code of the README and the tutorial with the installed artifacts, as a user does.</description>
+  <description>Builds and runs the code of the README, the tutorial and a named module with the installed artifacts, as a user does.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -79,7 +79,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <invoker.test>counter,tutorial</invoker.test>
+        <invoker.test>counter,module,tutorial</invoker.test>
       </properties>
       <dependencies>
         <dependency>
