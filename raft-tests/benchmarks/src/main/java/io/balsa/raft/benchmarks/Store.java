@@ -1,72 +1,82 @@
 package io.balsa.raft.benchmarks;
 
-// docs/start/tutorial.md begins
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.EntryHash;
 import io.balsa.raft.RequestCodec;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.jackson.JsonCodec;
-import java.io.IOException;
-import java.io.InputStream;
+import io.balsa.raft.table.Table;
+import io.balsa.raft.table.TableStateMachine;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
-class Store implements TypedStateMachine<Store.Command, String> {
+/** A subject of the {@link StoreBenchmark}. All subjects have the same commands and results. */
+@NullMarked
+interface Store extends TypedStateMachine<Store.Command, String> {
   sealed interface Command {}
 
   record Put(String key, String value) implements Command {
-    Put {
+    public Put {
       Objects.requireNonNull(key);
       Objects.requireNonNull(value);
     }
   }
 
-  record Image(Map<String, String> entries) {}
+  RequestCodec<Command, String> CODEC = JsonCodec.of(Command.class, String.class);
 
-  static final RequestCodec<Command, String> CODEC = JsonCodec.of(Command.class, String.class);
+  int size();
 
-  final Map<String, String> entries = new TreeMap<>();
-  long digest; // the sum of all hashes
+  /** Returns all entries, for a scan on another thread. */
+  Map<String, ?> view();
 
-  @Override
-  public RequestCodec<Command, String> codec() {
-    return CODEC;
+  /** The stores that the benchmark compares. */
+  enum Subject {
+    BY_HAND("by hand", HandWrittenStore::new),
+    TABLE("table", () -> new OnTable<>(String.class, (_, value) -> value)),
+    RECORDS("table of records", () -> new OnTable<>(Versioned.class, Versioned::new));
+
+    final String title;
+    final Supplier<Store> factory;
+
+    Subject(String title, Supplier<Store> factory) {
+      this.title = title;
+      this.factory = factory;
+    }
   }
 
-  @Override
-  public String execute(CommandContext context, Command command) {
-    return switch (command) {
-      case Put put -> set(put.key, put.value);
-    };
-  }
+  record Versioned(long version, String value) {}
 
-  String set(String key, String value) {
-    String old = entries.put(key, value);
-    digest += hash(key, value) - hash(key, old);
-    return value;
-  }
+  /** Keeps the entries in a table with JSON rows. */
+  final class OnTable<V> extends TableStateMachine<Command, String> implements Store {
+    private final Table<String, V> entries;
+    private final transient BiFunction<Long, String, V> rowOfIndexAndValue;
 
-  static long hash(String key, String value) {
-    return value == null ? 0 : new EntryHash().add(key).add(value).toLong();
-  }
+    OnTable(Class<V> rows, BiFunction<Long, String, V> rowOfIndexAndValue) {
+      super(CODEC);
+      this.entries = table("entries", String.class, rows);
+      this.rowOfIndexAndValue = rowOfIndexAndValue;
+    }
 
-  @Override
-  public long digest() {
-    return digest;
-  }
+    @Override
+    public String execute(CommandContext context, Command command) {
+      return switch (command) {
+        case Put(String key, String value) -> {
+          entries.put(key, rowOfIndexAndValue.apply(context.index(), value));
+          yield value;
+        }
+      };
+    }
 
-  @Override
-  public SnapshotWriter snapshot() {
-    return JsonCodec.snapshot(new Image(new TreeMap<>(entries)));
-  }
+    @Override
+    public int size() {
+      return entries.size();
+    }
 
-  @Override
-  public void restore(InputStream snapshot) throws IOException {
-    entries.clear(); // first, or the heap must hold two states
-    digest = 0;
-    JsonCodec.restore(snapshot, Image.class).entries.forEach(this::set);
+    @Override
+    public Map<String, ?> view() {
+      return entries.view();
+    }
   }
 }
-// docs/start/tutorial.md ends

@@ -1,7 +1,6 @@
 package io.balsa.raft.benchmarks;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -14,7 +13,9 @@ import java.util.Scanner;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -22,22 +23,27 @@ import org.HdrHistogram.Histogram;
  * Runs a member of the {@link StoreBenchmark}. It responds to each request on the standard input
  * with a number, and shuts down when the input ends.
  *
- * <p>Arguments: {@code ID=ADDRESS DIRECTORY ENTRIES MEMBER...}.
+ * <p>Arguments: {@code ID=ADDRESS DIRECTORY SUBJECT MEMBER...}.
  */
 public final class StoreMember {
   /** The first word of a line. The seconds follow after each request that writes. */
   enum Request {
     /** Waits until this member has caught up, and returns the number of its entries. */
     READY,
-    /** Creates all entries, and overwrites them for the rest of the time. */
+    /**
+     * Grows to the number of entries after the seconds, and overwrites entries for the rest of the
+     * time.
+     */
     FILL,
     /** The writes per second with a fixed number in flight. */
     THROUGHPUT,
+    /** Writes at a fixed rate while a thread scans all entries, and returns the number of scans. */
+    SCANS,
     /** Writes at a fixed rate, with a snapshot halfway, and returns the median latency. */
     MEDIAN_NANOS,
-    /** The longest of the writes at a fixed rate. */
+    /** The longest write of the latest request with a fixed rate. */
     LONGEST_NANOS,
-    /** The duration of the latest call of {@code snapshot()}. */
+    /** The duration of a call of {@code snapshot()}. */
     PAUSE_NANOS,
     LIVE_BYTES
   }
@@ -49,27 +55,15 @@ public final class StoreMember {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final String VALUE = "v".repeat(64);
 
-  private static final class TimedStore extends Store {
-    private long pauseNanos;
-
-    @Override
-    public SnapshotWriter snapshot() {
-      long start = System.nanoTime();
-      SnapshotWriter writer = super.snapshot();
-      pauseNanos = System.nanoTime() - start;
-      return writer;
-    }
-  }
-
-  private final RaftNode<TimedStore> node;
-  private final int entries;
+  private final RaftNode<Store> node;
   private final SplittableRandom random = new SplittableRandom(1);
   private final Histogram latencies = new ConcurrentHistogram(3);
+  private int entries;
   private int created;
+  private int checksum; // keeps the JIT from dropping the work of a scan
 
-  private StoreMember(RaftNode<TimedStore> node, int entries) {
+  private StoreMember(RaftNode<Store> node) {
     this.node = node;
-    this.entries = entries;
   }
 
   /**
@@ -80,14 +74,14 @@ public final class StoreMember {
    */
   public static void main(String[] args) throws IOException {
     String[] idAndAddress = args[0].split("=");
-    try (RaftNode<TimedStore> node =
-        RaftNode.builder(idAndAddress[0], new TimedStore())
+    try (RaftNode<Store> node =
+        RaftNode.builder(idAndAddress[0], Store.Subject.valueOf(args[2]).factory.get())
             .members(List.of(args).subList(3, args.length))
             .storage(FileStorage.open(Path.of(args[1])))
             .transport(NettyTransport.insecure(idAndAddress[1]))
             .requestTimeout(ProcessCluster.TIMEOUT)
             .start()) {
-      StoreMember member = new StoreMember(node, Integer.parseInt(args[2]));
+      StoreMember member = new StoreMember(node);
       Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
       while (input.hasNext()) {
         System.out.println(member.respond(input));
@@ -97,14 +91,21 @@ public final class StoreMember {
 
   private long respond(Scanner input) {
     return switch (Request.valueOf(input.next())) {
-      case READY -> node.read(store -> store.entries.size()).join();
-      case FILL -> fill(input.nextInt());
+      case READY -> node.read(Store::size).join();
+      case FILL -> fill(input.nextInt(), input.nextInt());
       case THROUGHPUT -> throughput(input.nextInt());
-      case MEDIAN_NANOS -> writeAtFixedRate(input.nextInt());
+      case SCANS -> writeDuringScans(input.nextInt());
+      case MEDIAN_NANOS -> writeAtFixedRate(input.nextInt(), node::snapshot);
       case LONGEST_NANOS -> latencies.getMaxValue();
-      case PAUSE_NANOS -> node.read(store -> store.pauseNanos).join();
+      case PAUSE_NANOS -> node.read(StoreMember::pauseNanos).join();
       case LIVE_BYTES -> new ResourceProbe().liveBytes();
     };
+  }
+
+  private static long pauseNanos(Store store) {
+    long start = System.nanoTime();
+    store.snapshot();
+    return System.nanoTime() - start;
   }
 
   private void lead() {
@@ -119,8 +120,10 @@ public final class StoreMember {
     return Store.CODEC.send(new Store.Put("user-" + (100_000_000 + number), VALUE), node::propose);
   }
 
-  private long fill(int seconds) {
+  private long fill(int seconds, int entries) {
     lead();
+    this.entries = entries;
+    created = node.read(Store::size).join();
     for (int i = 0; i < seconds || created < entries; i++) {
       ClosedLoop.run(this::write, OUTSTANDING_IN_FILL, 1);
     }
@@ -133,9 +136,29 @@ public final class StoreMember {
     return ClosedLoop.run(this::write, OUTSTANDING, seconds) / seconds;
   }
 
+  private long writeDuringScans(int seconds) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Long> scans =
+        CompletableFuture.supplyAsync(() -> scanUntil(isDone), Thread.ofPlatform().daemon()::start);
+    writeAtFixedRate(seconds, () -> CompletableFuture.completedFuture(null));
+    isDone.set(true);
+    return scans.join();
+  }
+
+  private long scanUntil(AtomicBoolean isDone) {
+    long scans = 0;
+    for (; !isDone.get(); scans++) {
+      node.read(Store::view)
+          .join()
+          .forEach((key, row) -> checksum += key.hashCode() + row.hashCode());
+    }
+    return scans;
+  }
+
   /** Latency counts from the planned time, so a pause shows in each write that it has delayed. */
-  private long writeAtFixedRate(int seconds) {
+  private long writeAtFixedRate(int seconds, Supplier<CompletableFuture<?>> halfway) {
     lead();
+    latencies.reset();
     int writes = seconds * RATE;
     List<CompletableFuture<?>> requests = new ArrayList<>();
     long start = System.nanoTime();
@@ -146,7 +169,7 @@ public final class StoreMember {
       }
       requests.add(write().thenRun(() -> latencies.recordValue(System.nanoTime() - planned)));
       if (i == writes / 2) {
-        requests.add(node.snapshot());
+        requests.add(halfway.get());
       }
     }
     requests.forEach(CompletableFuture::join);
