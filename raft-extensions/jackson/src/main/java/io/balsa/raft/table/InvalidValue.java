@@ -48,7 +48,7 @@ final class InvalidValue extends RuntimeException {
   static void checkIsUnchanged(boolean isUnchanged) {
     if (!isUnchanged) {
       throw new InvalidValue(
-          "it would be read back changed, because a constructor or an accessor converts a value");
+          "it would be read back changed, because a constructor converts a value");
     }
   }
 }

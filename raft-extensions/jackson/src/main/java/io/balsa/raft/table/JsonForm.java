@@ -5,7 +5,6 @@ import static io.balsa.raft.table.InvalidValue.checkIsUnicode;
 import io.balsa.raft.table.StoredRecord.Component;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -24,8 +23,7 @@ import tools.jackson.core.JsonToken;
  * The canonical JSON of one type within a row.
  *
  * <p>Nodes compare hashes of these bytes, also between releases and with the application's own
- * version of Jackson. So the forms write the text themselves, and it must never change. They read
- * strictly: no form accepts the JSON of another type if that would change a value.
+ * version of Jackson. So the forms write the text themselves, and it must never change.
  */
 sealed interface JsonForm {
 
@@ -100,28 +98,7 @@ sealed interface JsonForm {
     public Object read(JsonParser in) {
       JsonToken token = in.currentToken();
       expect(type == Boolean.class ? token.isBoolean() : token.isNumeric(), type.getSimpleName());
-      Object value = parser.apply(in.getString());
-      if (value instanceof Float || value instanceof Double) { // their parsers round
-        expect(value.toString().equals(in.getString()), type.getSimpleName());
-      }
-      return value;
-    }
-  }
-
-  /** Bytes are no plain string, so that a field cannot change between the two unnoticed. */
-  record Bytes() implements JsonForm {
-    @Override
-    public void write(Object value, StringBuilder out, int depth) {
-      out.append("{\"#\":\"").append(Base64.getEncoder().encodeToString((byte[]) value));
-      out.append("\"}");
-    }
-
-    @Override
-    public Object read(JsonParser in) {
-      expect(in.isExpectedStartObjectToken() && "#".equals(in.nextName()), "byte[]");
-      byte[] bytes = Base64.getDecoder().decode(in.nextStringValue());
-      in.nextToken();
-      return bytes;
+      return parser.apply(in.getString());
     }
   }
 
@@ -214,11 +191,7 @@ sealed interface JsonForm {
       while (in.nextToken() != JsonToken.END_ARRAY) {
         read.add(elements.readNullable(in));
       }
-      Object container = creator.apply(read);
-      if (elementsOf(container).size() != read.size()) {
-        throw new InvalidValue("a " + type.getSimpleName() + " would lose equal elements");
-      }
-      return container;
+      return creator.apply(read);
     }
   }
 

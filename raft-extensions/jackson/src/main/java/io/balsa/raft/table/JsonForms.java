@@ -21,7 +21,9 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Currency;
@@ -29,6 +31,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -62,6 +65,10 @@ final class JsonForms {
           BigInteger.class, BigInteger::new,
           BigDecimal.class, BigDecimal::new);
 
+  /** The default parser refuses the text of a month after the year 9999. */
+  private static final DateTimeFormatter YEAR_MONTH =
+      DateTimeFormatter.ofPattern("[+]u-MM", Locale.ROOT);
+
   private static final Map<Class<?>, Function<String, ?>> TEXTS =
       Map.ofEntries(
           text(String.class, text -> text),
@@ -79,8 +86,7 @@ final class JsonForms {
           text(OffsetTime.class, OffsetTime::parse),
           text(Period.class, Period::parse),
           text(Year.class, year -> Year.of(Integer.parseInt(year))),
-          text(YearMonth.class, YearMonth::parse),
-          text(ZonedDateTime.class, ZonedDateTime::parse),
+          text(YearMonth.class, month -> YearMonth.parse(month, YEAR_MONTH)),
           text(ZoneId.class, ZoneId::of),
           text(ZoneOffset.class, ZoneOffset::of));
 
@@ -130,7 +136,10 @@ final class JsonForms {
           ? new JsonForm.Literal(raw, parser)
           : new JsonForm.Text(raw, Object::toString, parser);
     } else if (raw == byte[].class) {
-      return new JsonForm.Bytes();
+      return new JsonForm.Text(
+          raw,
+          bytes -> Base64.getEncoder().encodeToString((byte[]) bytes),
+          Base64.getDecoder()::decode);
     } else if (raw.isEnum()) {
       StoredEnum constants = new StoredEnum(raw);
       return new JsonForm.Text(raw, constants::nameOf, constants::valueOf);
@@ -145,6 +154,11 @@ final class JsonForms {
       var choice = new JsonForm.Choice(raw, new HashMap<>(), new HashMap<>());
       addSubtypes(type, choice, place);
       return choice;
+    } else if (raw == ZonedDateTime.class) {
+      throw refusal(
+          raw,
+          place,
+          "its value depends on the JDK's time zone rules, so use an Instant or an OffsetDateTime, and a ZoneId");
     } else if (raw.isArray() || type.isContainerType()) {
       throw refusal(raw, place, "declare a List, a Set or a Map, which the row makes unmodifiable");
     }
@@ -165,7 +179,7 @@ final class JsonForms {
     for (Component component :
         form.record().components.stream().sorted(Comparator.comparing(Component::name)).toList()) {
       JavaType own =
-          TYPES.resolveMemberType(component.accessor().getGenericReturnType(), type.getBindings());
+          TYPES.resolveMemberType(component.field().getGenericType(), type.getBindings());
       form.fields().put(component.name(), field(component, own));
     }
     return form;

@@ -95,7 +95,7 @@ final class KeyFormat<K> {
   private KeyFormat(Class<K> type, StoredRecord record, List<Class<?>> outer) {
     StringJoiner shapes = new StringJoiner(", ", "(", ")");
     for (Component component : record.components) {
-      parts.add(of(component.accessor().getReturnType(), outer));
+      parts.add(of(component.field().getType(), outer));
       shapes.add(component.name() + ": " + parts.getLast().shape);
     }
     this.type = type;

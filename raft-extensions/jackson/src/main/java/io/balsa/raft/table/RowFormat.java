@@ -7,7 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.RequestCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -22,6 +25,9 @@ sealed interface RowFormat<V> {
   byte[] encode(@Nullable V row);
 
   V decode(byte[] bytes);
+
+  /** Returns the types of the row and its parts, as {@link RowTypes} lists them. */
+  SortedMap<String, String> types();
 
   /** Throws an {@link IllegalArgumentException} unless the type is supported. */
   static <V> RowFormat<V> json(Class<V> type) {
@@ -59,16 +65,32 @@ sealed interface RowFormat<V> {
     @Override
     @SuppressWarnings("unchecked") // the form is that of V
     public V decode(byte[] bytes) {
+      if (form instanceof JsonForm.Text text && text.type() == String.class) {
+        String plain = new String(bytes, 1, bytes.length - 2, UTF_8);
+        if (plain.indexOf('\\') < 0) {
+          return (V) plain; // creating a parser takes much longer than reading a short row
+        }
+      }
       try (JsonParser in = PARSERS.createParser(ObjectReadContext.empty(), bytes)) {
         in.nextToken();
         return (V) form.read(in);
       }
+    }
+
+    @Override
+    public SortedMap<String, String> types() {
+      return RowTypes.of(form);
     }
   }
 
   /** Copies the bytes, because a row may share its array with the encoder or the decoder. */
   record Own<V>(RequestCodec.Encoder<V> encoder, RequestCodec.Decoder<V> decoder)
       implements RowFormat<V> {
+    @Override
+    public SortedMap<String, String> types() {
+      return new TreeMap<>(Map.of(RowTypes.ROOT, "own format"));
+    }
+
     @Override
     public byte[] encode(@Nullable V row) {
       try {

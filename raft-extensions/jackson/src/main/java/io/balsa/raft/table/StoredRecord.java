@@ -3,8 +3,8 @@ package io.balsa.raft.table;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** Takes the records of one class apart and creates them, for keys and rows. */
 final class StoredRecord {
   /** A component, with its position in the constructor, its stored name and its name in errors. */
-  record Component(int position, String name, String place, Method accessor) {
+  record Component(int position, String name, String place, Field field) {
+    /** Reads the field, because an accessor may hide a part of the value. */
     @Nullable Object of(Object record) {
       try {
-        return accessor.invoke(record);
+        return field.get(record);
       } catch (ReflectiveOperationException e) {
         throw failure(place, e);
       }
@@ -37,14 +38,14 @@ final class StoredRecord {
       constructor.setAccessible(true);
       for (int i = 0; i < declared.length; i++) {
         String own = declared[i].getName();
-        Method accessor = declared[i].getAccessor();
-        accessor.setAccessible(true);
+        Field field = type.getDeclaredField(own);
+        field.setAccessible(true);
         String name =
-            storedName(own, accessor, type.getDeclaredField(own), constructor.getParameters()[i]);
+            storedName(own, declared[i].getAccessor(), field, constructor.getParameters()[i]);
         if (components.stream().anyMatch(other -> other.name.equals(name))) {
           throw new IllegalArgumentException(type.getName() + " has two fields named " + name);
         }
-        components.add(new Component(i, name, type.getSimpleName() + "." + own, accessor));
+        components.add(new Component(i, name, type.getSimpleName() + "." + own, field));
       }
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException("cannot inspect " + type.getName(), e);

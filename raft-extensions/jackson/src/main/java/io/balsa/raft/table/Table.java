@@ -14,12 +14,14 @@ import org.pcollections.TreePMap;
  *
  * <p>Only a command can change a table. Within a node or the Spring starter, only a command or a
  * query can read it, on its own thread. All other calls throw an {@link IllegalStateException}. A
- * {@link #view} works on any thread.
+ * {@link #view} works on any thread, so <b>a parallel stream must use a view</b>: with the table,
+ * it would throw on some nodes only, which halts the cluster.
  *
  * <p>A key or a row that cannot be stored causes a {@link CommandRejectedException} with the code
- * {@code balsa.unstorable}, in all methods and views. That is null, a text with half a surrogate
- * pair, a key with a null component, a sorted collection with a comparator, a row with more than
- * 200 levels of records, and a record whose constructor changes or refuses its own values.
+ * {@code balsa.unstorable}, in all methods and views; only a view's {@code get} just finds no row
+ * for null. That is null, a text with half a surrogate pair, a key with a null component, a sorted
+ * collection with a comparator, a row with more than 200 levels of records, and a record whose
+ * constructor changes or refuses its own values.
  *
  * <h2>Keys</h2>
  *
@@ -38,11 +40,15 @@ import org.pcollections.TreePMap;
  * <ul>
  *   <li>A row is a record, an enum, a sealed interface of these, or a value: a string, a primitive
  *       or its box, {@code byte[]}, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code
- *       URI}, {@code Currency}, or a value of {@code java.time}.
+ *       URI}, {@code Currency}, or a value of {@code java.time} other than {@code ZonedDateTime}.
+ *       The JDK of each node must know each stored currency and zone.
  *   <li>A component may also be an {@code Optional}, a {@code List}, a {@code Set} or a {@code Map}
  *       of such types, or their {@code Sequenced}, {@code Sorted} and {@code Navigable} interfaces.
  *   <li>Collections are read as unmodifiable. A list and a {@code Sequenced} type keep their order.
- *       A plain set or map is sorted, so that even {@code Set.of} is stored alike on all nodes.
+ *       A plain set or map is sorted, so that even {@code Set.of} is stored alike on all nodes:
+ *       strings and numbers in natural order, and others by their JSON.
+ *   <li>A component must keep its type, except among {@code byte}, {@code short}, {@code int} and
+ *       {@code long}. A primitive cannot become its box.
  *   <li>A component that is null, an empty collection or optional, or a primitive zero or false is
  *       not stored. So a new component changes no row until it has a value, and a collection or an
  *       optional that was null is read as empty.
@@ -134,13 +140,15 @@ public final class Table<K, V> {
     Rows[] state = tables.writable(this);
     byte[] bytes = encodeKey(key);
     byte[] old = state[position].tree.get(bytes);
+    String part = "key";
     try {
       if (old == null) {
         keys.checkReadsBack(bytes);
       }
+      part = "row";
       state[position] = state[position].with(name, bytes, old, rows.encode(row));
     } catch (RuntimeException e) {
-      throw unstorable("row", e);
+      throw unstorable(part, e);
     }
     return decode(old);
   }

@@ -41,6 +41,12 @@ final class TableSnapshots {
     for (Table<?, ?> table : filled) {
       out.writeUTF(table.name());
       out.writeUTF(table.keys.shape);
+      Map<String, String> types = table.rows.types();
+      out.writeInt(types.size());
+      for (Map.Entry<String, String> type : types.entrySet()) {
+        out.writeUTF(type.getKey());
+        out.writeUTF(type.getValue());
+      }
       out.writeInt(state[table.position].tree.size());
       for (Map.Entry<byte[], byte[]> row : state[table.position].tree.entrySet()) {
         out.writeInt(row.getKey().length);
@@ -66,6 +72,7 @@ final class TableSnapshots {
     }
     for (int count = in.readInt(); count > 0; count--) {
       Table<?, ?> table = find(tables, in.readUTF(), in.readUTF());
+      checkTypes(in, table);
       state[table.position] = readRows(in, table);
     }
     if (in.read() >= 0) {
@@ -92,6 +99,20 @@ final class TableSnapshots {
             .formatted(name));
   }
 
+  /** A field that this release lacks fails later, and only if a row has a value in it. */
+  private static void checkTypes(DataInputStream in, Table<?, ?> table) throws IOException {
+    Map<String, String> types = table.rows.types();
+    for (int count = in.readInt(); count > 0; count--) {
+      String path = in.readUTF();
+      String stored = in.readUTF();
+      if (!types.getOrDefault(path, stored).equals(stored)) {
+        throw new IOException(
+            "in the table \"%s\", %s was stored as %s, but is now %s. Keep the type, and add another field or table"
+                .formatted(table.name(), path, stored, types.get(path)));
+      }
+    }
+  }
+
   private static Rows readRows(DataInputStream in, Table<?, ?> table) throws IOException {
     List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
     long digest = 0;
@@ -105,7 +126,11 @@ final class TableSnapshots {
       rows.add(Map.entry(key, row));
       digest += Rows.hash(table.name(), key, row);
     }
-    return new Rows(TreePMap.fromSortedMap(new Sorted(rows)), digest);
+    TreePMap<byte[], byte[]> tree = TreePMap.fromSortedMap(new Sorted(rows));
+    if (tree.size() != rows.size()) { // the digest would not show it
+      throw new IOException("this version of PCollections drops rows: use that of raft-jackson");
+    }
+    return new Rows(tree, digest);
   }
 
   private static void check(Table<?, ?> table, byte[] key, byte[] row) throws IOException {

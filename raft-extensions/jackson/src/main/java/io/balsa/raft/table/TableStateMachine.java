@@ -108,7 +108,8 @@ public abstract class TableStateMachine<C, R extends @Nullable Object>
   /**
    * Declares a table whose rows have their own format, such as {@code table("users", String.class,
    * User::toByteArray, User::parseFrom)}. The nodes compare the bytes, so each node and each
-   * release must encode a row alike. Both functions must be thread-safe.
+   * release must encode a row alike. Both functions must be thread-safe. Balsa checks only that the
+   * bytes can be decoded, not that they give an equal row.
    *
    * @param name the name in snapshots, which must never change. It is also the table's topic
    * @param keys the type of the keys; {@link Table} lists the supported types

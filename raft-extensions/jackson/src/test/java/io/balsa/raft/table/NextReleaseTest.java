@@ -59,7 +59,7 @@ class NextReleaseTest {
     Larger unused = new Larger(Set.of(), 5, "ann", 0, null, Optional.empty());
     Account account = new Account("ann", 5);
 
-    assertThat(storing(unused).image()).isEqualTo(storing(account).image());
+    assertThat(storing(unused).digest()).isEqualTo(storing(account).digest());
     assertThat(restored(storing(account), Larger.class)).isEqualTo(unused);
     assertThat(restored(storing(unused), Account.class)).isEqualTo(account);
     assertFails(new Larger(null, 5, "ann", 0, "", null), Account.class, "\"note\"", "Account");
@@ -110,6 +110,8 @@ class NextReleaseTest {
 
   record OfLong(long value) {}
 
+  record OfBox(Long value) {}
+
   record OfFloat(float value) {}
 
   record OfDouble(double value) {}
@@ -133,7 +135,11 @@ class NextReleaseTest {
     List<Record> rows =
         List.of(
             new OfText("AAAA"),
-            new OfLong(1),
+            new OfLong(0),
+            new OfBox(0L),
+            new OfFloat(1.5f),
+            new OfDecimal(BigDecimal.ONE),
+            new OfSet(Set.of("a")),
             new OfDouble(1.5),
             new OfFlag(true),
             new OfBytes(new byte[3]),
@@ -143,19 +149,34 @@ class NextReleaseTest {
     for (Record row : rows) {
       for (Record other : rows) {
         if (row != other) {
-          assertFails(row, other.getClass(), other.getClass().getSimpleName() + ".value");
+          assertFails(row, other.getClass(), "row.value was stored as");
         }
       }
     }
   }
 
   @Test
-  void narrowerTypeFailsIfAValueWouldChange() throws IOException {
+  void widthOfAnIntegerMayChangeIfTheValuesFit() throws IOException {
     assertFails(new OfLong(1L << 40), OfInt.class, "OfInt.value");
-    assertFails(new OfDouble(1.0 / 3), OfFloat.class, "OfFloat.value");
-    assertFails(new OfDecimal(new BigDecimal("0.12345678901234567890")), OfDouble.class, "value");
-    assertFails(new OfList(List.of("a", "a")), OfSet.class, "OfSet.value");
     assertThat(restored(storing(new OfInt(7)), OfLong.class)).isEqualTo(new OfLong(7));
+  }
+
+  record Texts(Map<String, List<OfText>> parts, Texts next) {}
+
+  record Flags(Map<String, List<OfFlag>> parts, Flags next) {}
+
+  @Test
+  void retypedFieldFailsAtAnyDepthAndWithoutAValue() {
+    assertFails(new Texts(null, null), Flags.class, "row.parts[].value[].value", "String");
+  }
+
+  @Test
+  void tableKeepsItsKindOfRows() {
+    Scripted own = new Scripted();
+    own.table("accounts", String.class, row -> row, (byte[] bytes) -> bytes);
+
+    assertThatThrownBy(() -> own.restoreFrom(storing(new byte[3])))
+        .hasMessageContaining("row was stored as byte[], but is now own format");
   }
 
   record Stricter(String owner, long cents) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.raft.CommandRejectedException;
 import java.io.IOException;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -78,8 +79,7 @@ class RowsAndKeysTest {
     Defaults row = new Defaults("", 0, 0, -0.0, false, null, Optional.of(List.of()), new byte[0]);
 
     assertThat(json(Defaults.class, row))
-        .isEqualTo(
-            "{\"boxed\":0,\"bytes\":{\"#\":\"\"},\"optional\":[],\"real\":-0.0,\"text\":\"\"}");
+        .isEqualTo("{\"boxed\":0,\"bytes\":\"\",\"optional\":[],\"real\":-0.0,\"text\":\"\"}");
   }
 
   record Point(int x, int y) {}
@@ -150,10 +150,15 @@ class RowsAndKeysTest {
     assertThat(machine.image()).isEqualTo(before);
   }
 
-  record Login(@JsonProperty("user") String name, @JsonIgnore String passwordHash) {}
+  record Login(@JsonProperty("user") String name, @JsonIgnore String passwordHash) {
+    @Override
+    public String passwordHash() {
+      return "****";
+    }
+  }
 
   @Test
-  void annotationsRenameAFieldButCannotHideIt() {
+  void neitherAnnotationNorAccessorCanHideAField() {
     assertThat(json(Login.class, new Login("ann", "x")))
         .isEqualTo("{\"passwordHash\":\"x\",\"user\":\"ann\"}");
   }
@@ -270,6 +275,7 @@ class RowsAndKeysTest {
             Unsorted.class, "Comparable",
             Twice.class, "two fields",
             Optionals.class, "optional",
+            ZonedDateTime.class, "time zone rules",
             List.class, "wrap it",
             Object.class, "use a record")
         .forEach((type, cause) ->

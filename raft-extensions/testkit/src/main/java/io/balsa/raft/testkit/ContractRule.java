@@ -47,6 +47,8 @@ enum ContractRule {
       "a release must execute old commands as before: keep stored names (of a field or enum constant with @JsonProperty), and put new checks and results behind context.version()"),
   OLD_DIGESTS(
       "old commands must lead to the same digest() as before: keep stored names with @JsonProperty, put a new formula or effect behind context.version(), and hash with EntryHash, because the hashCode of an enum differs between processes"),
+  OLD_ROWS(
+      "old commands must write the same rows as before: leave a new field or table empty until its context.version() is active, give it no default in a constructor, and keep stored names"),
   OLD_SNAPSHOTS(
       "a release must restore old snapshots: keep stored names with @JsonProperty, let constructors accept all old values, and expect null in a new field"),
   OLD_STATES(

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit;
 import static io.balsa.raft.StateMachine.NO_DIGEST;
 import static io.balsa.raft.testkit.ContractRule.OLD_COMMANDS;
 import static io.balsa.raft.testkit.ContractRule.OLD_DIGESTS;
+import static io.balsa.raft.testkit.ContractRule.OLD_ROWS;
 import static io.balsa.raft.testkit.ContractRule.OLD_SNAPSHOTS;
 import static io.balsa.raft.testkit.ContractRule.OLD_STATES;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -138,8 +139,9 @@ final class LogReplay<M extends StateMachine> {
             origin,
             reasons(actual));
         rule.check(timers(expected), timers(actual), "timers after %s%s", entry, origin);
+        ContractRule ofDigest = machine instanceof ManagedState ? OLD_ROWS : OLD_DIGESTS;
         expectDigest(
-            rule == OLD_COMMANDS ? OLD_DIGESTS : rule, expected.digest(), actual.digest(), entry);
+            rule == OLD_COMMANDS ? ofDigest : rule, expected.digest(), actual.digest(), entry);
       }
     }
 
