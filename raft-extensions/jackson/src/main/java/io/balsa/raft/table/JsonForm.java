@@ -191,7 +191,11 @@ sealed interface JsonForm {
       while (in.nextToken() != JsonToken.END_ARRAY) {
         read.add(elements.readNullable(in));
       }
-      return creator.apply(read);
+      Object container = creator.apply(read);
+      if (elementsOf(container).size() != read.size()) { // for example after a field was removed
+        throw new InvalidValue("a " + type.getSimpleName() + " would lose equal elements");
+      }
+      return container;
     }
   }
 

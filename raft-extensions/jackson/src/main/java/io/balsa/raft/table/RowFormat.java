@@ -7,10 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.RequestCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -26,8 +23,7 @@ sealed interface RowFormat<V> {
 
   V decode(byte[] bytes);
 
-  /** Returns the types of the row and its parts, as {@link RowTypes} lists them. */
-  SortedMap<String, String> types();
+  RowTypes types();
 
   /** Throws an {@link IllegalArgumentException} unless the type is supported. */
   static <V> RowFormat<V> json(Class<V> type) {
@@ -78,7 +74,7 @@ sealed interface RowFormat<V> {
     }
 
     @Override
-    public SortedMap<String, String> types() {
+    public RowTypes types() {
       return RowTypes.of(form);
     }
   }
@@ -87,8 +83,8 @@ sealed interface RowFormat<V> {
   record Own<V>(RequestCodec.Encoder<V> encoder, RequestCodec.Decoder<V> decoder)
       implements RowFormat<V> {
     @Override
-    public SortedMap<String, String> types() {
-      return new TreeMap<>(Map.of(RowTypes.ROOT, "own format"));
+    public RowTypes types() {
+      return RowTypes.ofOwnFormat();
     }
 
     @Override

@@ -41,12 +41,7 @@ final class TableSnapshots {
     for (Table<?, ?> table : filled) {
       out.writeUTF(table.name());
       out.writeUTF(table.keys.shape);
-      Map<String, String> types = table.rows.types();
-      out.writeInt(types.size());
-      for (Map.Entry<String, String> type : types.entrySet()) {
-        out.writeUTF(type.getKey());
-        out.writeUTF(type.getValue());
-      }
+      table.rows.types().write(out);
       out.writeInt(state[table.position].tree.size());
       for (Map.Entry<byte[], byte[]> row : state[table.position].tree.entrySet()) {
         out.writeInt(row.getKey().length);
@@ -72,7 +67,7 @@ final class TableSnapshots {
     }
     for (int count = in.readInt(); count > 0; count--) {
       Table<?, ?> table = find(tables, in.readUTF(), in.readUTF());
-      checkTypes(in, table);
+      table.rows.types().checkStored(in, table.name());
       state[table.position] = readRows(in, table);
     }
     if (in.read() >= 0) {
@@ -97,20 +92,6 @@ final class TableSnapshots {
         ("the snapshot has rows in the table \"%s\", which this release does not declare and would"
                 + " lose. Declare it under that name, or run the release that has it")
             .formatted(name));
-  }
-
-  /** A field that this release lacks fails later, and only if a row has a value in it. */
-  private static void checkTypes(DataInputStream in, Table<?, ?> table) throws IOException {
-    Map<String, String> types = table.rows.types();
-    for (int count = in.readInt(); count > 0; count--) {
-      String path = in.readUTF();
-      String stored = in.readUTF();
-      if (!types.getOrDefault(path, stored).equals(stored)) {
-        throw new IOException(
-            "in the table \"%s\", %s was stored as %s, but is now %s. Keep the type, and add another field or table"
-                .formatted(table.name(), path, stored, types.get(path)));
-      }
-    }
   }
 
   private static Rows readRows(DataInputStream in, Table<?, ?> table) throws IOException {

@@ -170,6 +170,25 @@ class NextReleaseTest {
     assertFails(new Texts(null, null), Flags.class, "row.parts[].value[].value", "String");
   }
 
+  record Chain(long value, Chain next) {}
+
+  record Head(long value, OfBox next) {}
+
+  @Test
+  void retypedFieldFailsBelowARecursion() {
+    assertFails(new Chain(1, new Chain(0, null)), Head.class, "row.next.value");
+  }
+
+  record Owners(Set<Account> all) {}
+
+  record Amounts(Set<Smaller> all) {}
+
+  @Test
+  void removedFieldCannotMergeElements() {
+    Owners old = new Owners(Set.of(new Account("ann", 5), new Account("bob", 5)));
+    assertFails(old, Amounts.class, "Amounts.all", "would lose");
+  }
+
   @Test
   void tableKeepsItsKindOfRows() {
     Scripted own = new Scripted();
