@@ -18,9 +18,4 @@ public interface ManagedState {
    * @throws IllegalStateException if this object is a proxy, which has no state
    */
   void confine(BooleanSupplier isInCall);
-
-  /** Describes a timer whose command was rejected, which no caller would notice. */
-  static String lostTimer(String name, Throwable rejection) {
-    return "the timer \"%s\" was rejected, and is gone: %s".formatted(name, rejection.getMessage());
-  }
 }

@@ -210,8 +210,8 @@ public abstract class TableStateMachine<C, R extends @Nullable Object>
    *
    * @hidden
    */
-  @Override
   @Unstable
+  @Override
   public final void confine(BooleanSupplier isInCall) {
     tables().confine(isInCall);
   }

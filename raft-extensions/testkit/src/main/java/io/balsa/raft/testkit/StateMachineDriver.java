@@ -7,6 +7,7 @@ import io.balsa.raft.Session;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
 import io.balsa.raft.internal.support.ManagedState;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ public final class StateMachineDriver<M extends StateMachine> {
       time = timer.time;
       CompletableFuture<byte[]> fired = execute(0, timer.command);
       if (machine instanceof ManagedState && fired.isCompletedExceptionally()) {
-        problems.add(ManagedState.lostTimer(timer.name, fired.exceptionNow()));
+        problems.add(Throwables.ofRejectedTimer(timer.name, fired.exceptionNow()));
       }
       next = nextTimer(end);
     }
