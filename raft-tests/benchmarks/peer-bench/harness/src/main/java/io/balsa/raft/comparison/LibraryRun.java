@@ -64,6 +64,9 @@ final class LibraryRun {
     int warmup = options.number("--warmup") * (isSeparate ? 2 : 1); // each process has its own JIT
     Supplier<CompletableFuture<?>> write = () -> cluster.propose(command);
     long commands = Load.outstanding(write, most).run(warmup);
+    for (int threads : options.list("--virtual")) { // callers that wait run other code
+      commands += Load.threads(write, Thread.ofVirtual(), threads, 0).run(warmup / 16);
+    }
     if (hasReads) {
       Load.outstanding(cluster::read, most).run(warmup / 2);
     }
@@ -120,21 +123,33 @@ final class LibraryRun {
 
   private long measureServiceLoads(String writes, Supplier<CompletableFuture<?>> write)
       throws Exception {
-    long requests = 0;
-    for (int threads : options.list("--threads")) {
-      for (int think : options.list("--think-micros")) {
-        String name =
-            threads + " threads" + (think > 0 ? " that think %,d µs".formatted(think) : "");
-        requests += measure(name + ", " + writes, Load.threads(write, threads, think));
-      }
-    }
+    long requests = measureThreads("--threads", "threads", Thread.ofPlatform(), writes, write);
+    requests += measureThreads("--virtual", "virtual threads", Thread.ofVirtual(), writes, write);
     for (int rate : options.list("--arrivals")) {
       String name = "%,d random arrivals per second, %s".formatted(rate, writes);
       requests += measure(name, Load.arrivals(write, rate));
     }
     for (int bulk : options.list("--beside")) {
       String name = "one caller beside %d in flight, %s".formatted(bulk, writes);
-      requests += measure(name, Load.threads(write, 1, 0), Load.outstanding(write, bulk));
+      requests += measure(name, Load.outstanding(write, 1), Load.outstanding(write, bulk));
+    }
+    return requests;
+  }
+
+  private long measureThreads(
+      String option,
+      String noun,
+      Thread.Builder kind,
+      String writes,
+      Supplier<CompletableFuture<?>> write)
+      throws Exception {
+    long requests = 0;
+    for (int threads : options.list(option)) {
+      for (int think : options.list("--think-micros")) {
+        String pause = think > 0 ? " that think %,d µs".formatted(think) : "";
+        String name = "%,d %s%s, %s".formatted(threads, noun, pause, writes);
+        requests += measure(name, Load.threads(write, kind, threads, think));
+      }
     }
     return requests;
   }

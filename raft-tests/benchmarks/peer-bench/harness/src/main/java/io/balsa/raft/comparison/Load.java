@@ -54,10 +54,10 @@ final class Load {
    */
   static Load outstanding(Supplier<CompletableFuture<?>> request, int outstanding) {
     if (outstanding == 1) {
-      return threads(request, 1, 0);
+      return threads(request, Thread.ofPlatform(), 1, 0);
     }
     Load load = new Load(request, outstanding);
-    load.repeat(() -> load.send(System::nanoTime));
+    load.repeat(Thread.ofPlatform(), () -> load.send(System::nanoTime));
     return load;
   }
 
@@ -66,11 +66,12 @@ final class Load {
    *
    * @param thinkMicros the mean of a thread's random pause between two requests, or 0
    */
-  static Load threads(Supplier<CompletableFuture<?>> request, int threads, int thinkMicros) {
+  static Load threads(
+      Supplier<CompletableFuture<?>> request, Thread.Builder kind, int threads, int thinkMicros) {
     Load load = new Load(request, threads);
     for (int i = 0; i < threads; i++) {
       SplittableRandom random = new SplittableRandom(i);
-      load.repeat(() -> {
+      load.repeat(kind, () -> {
         long start = System.nanoTime();
         load.record(start, await(request.get()));
         if (thinkMicros > 0) {
@@ -89,7 +90,7 @@ final class Load {
     Load load = new Load(request, MAX_OUTSTANDING_ARRIVALS);
     SplittableRandom random = new SplittableRandom(1);
     AtomicLong planned = new AtomicLong(System.nanoTime());
-    load.repeat(() -> {
+    load.repeat(Thread.ofPlatform(), () -> {
       pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
       load.send(planned::get);
     });
@@ -152,18 +153,13 @@ final class Load {
     }
   }
 
-  private void repeat(Runnable step) {
-    Thread thread =
-        new Thread(
-            () -> {
-              while (!stopped && failure.get() == null) {
-                step.run();
-              }
-            },
-            "load");
-    thread.setUncaughtExceptionHandler((ended, problem) -> failure.compareAndSet(null, problem));
-    threads.add(thread);
-    thread.start();
+  private void repeat(Thread.Builder kind, Runnable step) {
+    kind.name("load").uncaughtExceptionHandler((_, problem) -> failure.compareAndSet(null, problem));
+    threads.add(kind.start(() -> {
+      while (!stopped && failure.get() == null) {
+        step.run();
+      }
+    }));
   }
 
   private void send(LongSupplier startTime) {

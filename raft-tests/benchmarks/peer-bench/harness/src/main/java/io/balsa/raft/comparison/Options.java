@@ -18,8 +18,9 @@ record Options(Map<String, String> values) {
         --baseline DIR      adds the library balsa+baseline, which runs on the jars in this absolute
                             path: a copy of balsa/target/lib of another build
         --outstanding LIST  numbers of outstanding requests (default 1,64,512, or none with
-                            --threads, --arrivals or --beside)
+                            --threads, --virtual, --arrivals or --beside)
         --threads LIST      numbers of threads that each wait for the result of their write
+        --virtual LIST      the same with virtual threads
         --think-micros LIST mean of the random pause of each such thread between writes (default 0)
         --arrivals LIST     writes per second at random times. Latency counts from the planned time
         --beside LIST       numbers of outstanding writes, beside which one caller is measured
@@ -47,7 +48,8 @@ record Options(Map<String, String> values) {
   private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
 
   private static final List<String> WITH_SLOW_LINKS = List.of("balsa", "jgroups-raft");
-  private static final List<String> SERVICE_LOADS = List.of("--threads", "--arrivals", "--beside");
+  private static final List<String> SERVICE_LOADS =
+      List.of("--threads", "--virtual", "--arrivals", "--beside");
 
   private static final Map<String, String> DEFAULTS =
       Map.ofEntries(
@@ -57,6 +59,7 @@ record Options(Map<String, String> values) {
           Map.entry("--baseline", ""),
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--threads", ""),
+          Map.entry("--virtual", ""),
           Map.entry("--think-micros", "0"),
           Map.entry("--arrivals", ""),
           Map.entry("--beside", ""),
