@@ -1,5 +1,6 @@
 package io.balsa.raft.table;
 
+import java.util.stream.Collectors;
 import static io.balsa.raft.table.InvalidValue.checkIsUnicode;
 
 import io.balsa.raft.table.StoredRecord.Component;
@@ -153,19 +154,25 @@ sealed interface JsonForm {
     @Override
     public void write(Object value, StringBuilder out, int depth) {
       checkKeepsOrder(type.cast(value));
+      int start = out.append('[').length();
+      if (order == null) {
+        for (Object element : elementsOf(value)) {
+          elements.writeNullable(element, out.length() == start ? out : out.append(','), depth);
+        }
+      } else {
+        out.append(sorted(elementsOf(value), order, depth));
+      }
+      out.append(']');
+    }
+
+    private String sorted(Collection<?> all, Comparator<@Nullable Object> keys, int depth) {
       List<Item> items = new ArrayList<>();
-      for (Object element : elementsOf(value)) {
+      for (Object element : all) {
         Object key = element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element;
         items.add(new Item(key, elements.text(element, depth)));
       }
-      if (order != null) {
-        items.sort(Comparator.comparing(Item::key, order).thenComparing(Item::json));
-      }
-      out.append('[');
-      for (int i = 0; i < items.size(); i++) {
-        out.append(i == 0 ? "" : ",").append(items.get(i).json);
-      }
-      out.append(']');
+      items.sort(Comparator.comparing(Item::key, keys).thenComparing(Item::json));
+      return items.stream().map(Item::json).collect(Collectors.joining(","));
     }
 
     private void checkKeepsOrder(Object value) {
@@ -226,7 +233,11 @@ sealed interface JsonForm {
   }
 
   /** A component of a record, and the value that it has if it is not stored. */
-  record Field(Component component, JsonForm form, @Nullable Object absent) {}
+  record Field(Component component, JsonForm form, @Nullable Object absent, String label) {
+    Field(Component component, JsonForm form, @Nullable Object absent) {
+      this(component, form, absent, quote(component.name(), new StringBuilder()) + ":");
+    }
+  }
 
   /**
    * A record, as an object.
@@ -248,7 +259,7 @@ sealed interface JsonForm {
       for (Field field : fields.values()) {
         Object part = field.component.of(value);
         if (part != null && !(field.absent != null && field.absent.equals(part))) {
-          quote(field.component.name(), out.append(out.length() == start ? "" : ",")).append(':');
+          (out.length() == start ? out : out.append(',')).append(field.label);
           try {
             field.form.write(part, out, depth + 1);
           } catch (RuntimeException e) {

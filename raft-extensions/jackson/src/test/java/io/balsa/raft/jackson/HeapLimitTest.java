@@ -1,5 +1,6 @@
 package io.balsa.raft.jackson;
 
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,6 +98,20 @@ class HeapLimitTest {
           .isInstanceOf(InvalidInputException.class)
           .hasMessageContaining("heap/4");
     }
+  }
+
+  /** The check estimates only requests that are long enough to reach the limit. */
+  @Test
+  void refusesTheShortestRequestBeyondTheLimit() {
+    int brace = 16 + 8 * Wide.class.getRecordComponents().length + 1;
+    HeapLimit limit = new HeapLimit(Set.of(Load.class, Wide.class), 4L * 1000 * brace);
+    for (String piece : List.of("{", "[", ",", "\"", "\":", ":", "\"\\", "\u20ac")) {
+      byte[] shortest = Arrays.copyOf(piece.repeat(1000).getBytes(UTF_8), 1000);
+      assertThat(limit.estimate(shortest)).as(piece).isLessThanOrEqualTo(1000 * brace);
+    }
+    limit.check("{".repeat(1000).getBytes(UTF_8));
+    assertThatThrownBy(() -> limit.check("{".repeat(1001).getBytes(UTF_8)))
+        .isInstanceOf(InvalidInputException.class);
   }
 
   @Tag("slow")
