@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.monitor;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import io.balsa.raft.internal.support.ThreadState;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -21,8 +23,11 @@ public final class UserCodeMonitor {
   private Thread caller;
 
   private long index;
-  private volatile String running;
-  private volatile long finished;
+
+  /** Written without a fence, which each command would pay for: no reader needs the latest value. */
+  private final AtomicReference<String> running = new AtomicReference<>();
+
+  private final AtomicLong finished = new AtomicLong();
 
   /** Whether the running call has read from its stream since the last tick. */
   private volatile boolean hasRead;
@@ -63,20 +68,18 @@ public final class UserCodeMonitor {
     threadName = thread.getName();
     caller = thread;
     index = atIndex;
-    running = call;
+    running.setRelease(call);
   }
 
   /** Gives the running call the name of another method, and returns its previous name. */
   public String rename(String call) {
-    String previous = running;
-    running = call;
-    return previous;
+    return running.getAndSet(call);
   }
 
   public void end() {
     caller = null;
-    running = null;
-    finished = finished + 1;
+    running.setRelease(null);
+    finished.setRelease(finished.getPlain() + 1);
     threadState.restore();
   }
 
@@ -105,7 +108,7 @@ public final class UserCodeMonitor {
 
   /** Returns whether a call is running; thread-safe. */
   public boolean isBusy() {
-    return running != null;
+    return running.get() != null;
   }
 
   /** Returns whether the calling thread is in a call; thread-safe. */
@@ -115,13 +118,13 @@ public final class UserCodeMonitor {
 
   /** Returns whether a call of this name is running; thread-safe. */
   public boolean isIn(String call) {
-    return call.equals(running);
+    return call.equals(running.get());
   }
 
   /** Called by the event loop. */
   public void tick(long ticks) {
-    long now = finished;
-    boolean isBlocked = now == finishedAtLastTick && (running != null || waits.getAsBoolean());
+    long now = finished.get();
+    boolean isBlocked = now == finishedAtLastTick && (isBusy() || waits.getAsBoolean());
     ticksBlocked = isBlocked && !hasRead ? ticksBlocked + ticks : 0;
     finishedAtLastTick = now;
     hasRead = false;
@@ -141,7 +144,7 @@ public final class UserCodeMonitor {
    * Returns the call that is running, for example {@code apply at index 17}; null if there is none.
    */
   String running() {
-    String call = running;
+    String call = running.get();
     return call == null ? null : call + " at index " + index;
   }
 }

@@ -22,7 +22,13 @@ public final class KeptResults {
   /** The memory of a result without its bytes. */
   private static final int OVERHEAD = 64;
 
-  private record Key(Share share, long session, long sequence) {}
+  private record Key(Share share, long session, long sequence) {
+    /** Consecutive commands use neighboring places of the table, which share cache lines. */
+    @Override
+    public int hashCode() {
+      return (int) (share.hashCode() + session * 0x9E3779B9L + sequence);
+    }
+  }
 
   private final long limit;
   private final SequencedMap<Key, byte[]> results = new LinkedHashMap<>();
@@ -65,11 +71,12 @@ public final class KeptResults {
     return results.get(key);
   }
 
-  private synchronized void remove(Key key) {
+  private void remove(Key key) {
     byte[] result = results.remove(key);
     if (result != null) {
       bytes -= sizeOf(result);
-      if (largeResults.remove(key)) {
+      if (result.length > ByteBudget.SMALL_RESULT) {
+        largeResults.remove(key);
         largeBytes -= sizeOf(result);
       }
     }
@@ -89,8 +96,13 @@ public final class KeptResults {
       return get(new Key(this, session, sequence));
     }
 
-    void drop(long session, long sequence) {
-      remove(new Key(this, session, sequence));
+    /** Drops the results from one sequence number up to another, which stays. */
+    void drop(long session, long from, long to) {
+      synchronized (KeptResults.this) {
+        for (long sequence = from; sequence < to; sequence++) {
+          remove(new Key(this, session, sequence));
+        }
+      }
     }
   }
 }

@@ -75,7 +75,7 @@ class ClientSessionTest {
   private CompletableFuture<byte[]> propose(Fault during) {
     fault = during;
     try {
-      return sessions.propose(new byte[1], clock.deadline());
+      return sessions.propose(new byte[1], clock.timeout());
     } finally {
       fault = Fault.NONE;
     }
@@ -114,7 +114,7 @@ class ClientSessionTest {
   void pendingCommandKeepsItsSessionAlive() {
     propose(Fault.NONE);
     fault = Fault.LOST_RESPONSE;
-    sessions.propose(new byte[1], clock.deadline(Duration.ofHours(1)));
+    sessions.propose(new byte[1], Duration.ofHours(1));
     fault = Fault.NONE;
     requests.clear();
     now += Duration.ofSeconds(30).toNanos();

@@ -223,7 +223,7 @@ final class ClusterModel implements ClientSessions.Access {
   private CompletableFuture<?> propose(ClientSessions process, double timeout, List<Call> calls) {
     double calledAt = now;
     return process
-        .propose(COMMAND, clock.deadline(duration(timeout)))
+        .propose(COMMAND, duration(timeout))
         .handle((result, failure) -> calls.add(new Call(calledAt, now, outcome(failure))));
   }
 

@@ -90,7 +90,7 @@ class CommandWindowTest {
 
   private void propose(int bytes, Duration timeout) {
     byte[] command = ByteBuffer.allocate(bytes).putInt(calls.size()).array();
-    calls.add(sessions.propose(command, clock.deadline(timeout)));
+    calls.add(sessions.propose(command, timeout));
   }
 
   private void propose(int count) {
@@ -364,7 +364,7 @@ class CommandWindowTest {
   @Test
   void expiredCommandDelaysNoLaterOne() {
     open();
-    assertThat(sessions.propose(new byte[4], now)).isCompletedExceptionally();
+    assertThat(sessions.propose(new byte[4], Duration.ZERO)).isCompletedExceptionally();
     open();
     assertThat(executed).containsExactly(0, 1);
   }

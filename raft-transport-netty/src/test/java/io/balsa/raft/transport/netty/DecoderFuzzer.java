@@ -150,7 +150,7 @@ public final class DecoderFuzzer {
   }
 
   private static void transfer(byte[] frame, FrameSequence from, FrameSequence to) {
-    from.seal(frame, true);
+    from.seal(frame, frame.length, true);
     try {
       to.check(frame);
     } catch (MalformedDataException e) {

@@ -65,7 +65,7 @@ public final class RawConnection implements AutoCloseable {
 
   private static byte[] seal(FrameSequence frames, byte[] data) {
     byte[] frame = BadInput.join(new byte[FrameSequence.HEADER_BYTES], data);
-    frames.seal(frame, true);
+    frames.seal(frame, frame.length, true);
     return frame;
   }
 

@@ -62,18 +62,19 @@ public final class FrameSequence {
   /**
    * Writes the header of the next frame.
    *
+   * @param length the size of the frame, which begins at the start of the array
    * @param acknowledges false to keep the other side from sending more than its window
    */
-  public void seal(byte[] frame, boolean acknowledges) {
+  public void seal(byte[] frame, int length, boolean acknowledges) {
     if (acknowledges) {
       sentAcknowledgement = receivedTag;
       owedBytes = 0;
     }
     int tag = ThreadLocalRandom.current().nextInt();
     ByteBuffer header = ByteBuffer.wrap(frame).putInt(4, tag).putInt(8, sentAcknowledgement);
-    header.putInt(0, checksum(frame) + sent++);
-    unacknowledged.add(new Sent(tag, weight(frame)));
-    unacknowledgedBytes += weight(frame);
+    header.putInt(0, checksum(frame, length) + sent++);
+    unacknowledged.add(new Sent(tag, length + OVERHEAD));
+    unacknowledgedBytes += length + OVERHEAD;
   }
 
   /** Checks the next frame of the other side, and processes its header. */
@@ -82,7 +83,7 @@ public final class FrameSequence {
     MalformedDataException.require(
         frame.length >= HEADER_BYTES
             && frame.length <= MAX_BYTES
-            && header.getInt(0) == checksum(frame) + received++,
+            && header.getInt(0) == checksum(frame, frame.length) + received++,
         "wrong checksum: the network has corrupted, lost, duplicated or reordered a frame");
     int acknowledgement = header.getInt(8);
     while (hasReceived && receivedAcknowledgement != acknowledgement) {
@@ -96,9 +97,9 @@ public final class FrameSequence {
     owedBytes += weight(frame);
   }
 
-  private int checksum(byte[] frame) {
+  private int checksum(byte[] frame, int length) {
     crc.reset();
-    crc.update(frame, 4, frame.length - 4);
+    crc.update(frame, 4, length - 4);
     return (int) crc.getValue();
   }
 }

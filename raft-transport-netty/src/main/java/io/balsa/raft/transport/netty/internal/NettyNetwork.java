@@ -60,6 +60,8 @@ public final class NettyNetwork implements Network {
   /** An unused array or null. Under load, most bytes arrive in frames of the maximum size. */
   private byte[] spare;
 
+  final byte[] sendArray = new byte[MAX_FRAME_BYTES];
+
   /**
    * Creates a network, which ends with the event loop.
    *
