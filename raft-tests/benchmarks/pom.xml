@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-examples</artifactId>
     </dependency>
     <dependency>

@@ -55,8 +55,8 @@ public final class JGroupsRaftLibrary implements RaftLibrary {
     }
 
     @Override
-    public void readContentFrom(DataInput in) throws IOException {
-      sum = in.readLong();
+    public void readContentFrom(DataInput in) {
+      throw new UnsupportedOperationException("a run takes no snapshot");
     }
 
     @Override
