@@ -30,7 +30,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <balsa.version>0.1.0-SNAPSHOT</balsa.version>
     <aeron-cluster.version>1.51.0</aeron-cluster.version>
-    <jgroups-raft.version>2.0.0.Beta1</jgroups-raft.version>
+    <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>
     <microraft.version>0.9</microraft.version>
     <ratis.version>3.3.0</ratis.version>
     <sofajraft.version>1.4.1</sofajraft.version>
