@@ -1,11 +1,11 @@
 package io.balsa.raft.internal.monitor;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.AtomicLong;
 import io.balsa.raft.internal.support.ThreadState;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -24,7 +24,9 @@ public final class UserCodeMonitor {
 
   private long index;
 
-  /** Written without a fence, which each command would pay for: no reader needs the latest value. */
+  /**
+   * Written without a fence, which each command would pay for: no reader needs the latest value.
+   */
   private final AtomicReference<String> running = new AtomicReference<>();
 
   private final AtomicLong finished = new AtomicLong();

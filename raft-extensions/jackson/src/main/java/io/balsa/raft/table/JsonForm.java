@@ -1,6 +1,5 @@
 package io.balsa.raft.table;
 
-import java.util.stream.Collectors;
 import static io.balsa.raft.table.InvalidValue.checkIsUnicode;
 
 import io.balsa.raft.table.StoredRecord.Component;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;

@@ -1,6 +1,5 @@
 package io.balsa.raft.benchmarks;
 
-import io.balsa.raft.model.Role;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.benchmarks.Orders.Find;
@@ -9,6 +8,7 @@ import io.balsa.raft.benchmarks.Orders.Place;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
+import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +111,9 @@ public final class Caller {
     long start = System.nanoTime();
     long end = start + TimeUnit.SECONDS.toNanos(seconds);
     List<Callable<Long>> callers =
-        IntStream.range(0, threads).<Callable<Long>>mapToObj(i -> () -> repeat(call, i, end)).toList();
+        IntStream.range(0, threads)
+            .<Callable<Long>>mapToObj(i -> () -> repeat(call, i, end))
+            .toList();
     long calls = 0;
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<Long> caller : executor.invokeAll(callers)) {

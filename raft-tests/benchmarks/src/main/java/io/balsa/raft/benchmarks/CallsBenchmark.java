@@ -68,9 +68,11 @@ public final class CallsBenchmark {
     for (Call call : calls) {
       for (int i = 0; i < callers.size(); i++) {
         callers.get(i).ask(call, WARMUP_THREADS, warmup);
-        StringBuilder row = new StringBuilder("| " + (i == 0 ? call.title : "") + " | " + PLACES.get(i));
+        StringBuilder row =
+            new StringBuilder("| " + (i == 0 ? call.title : "") + " | " + PLACES.get(i));
         for (int count : threads) {
-          row.append(String.format(Locale.ROOT, " | %,d", callers.get(i).ask(call, count, seconds)));
+          row.append(
+              String.format(Locale.ROOT, " | %,d", callers.get(i).ask(call, count, seconds)));
         }
         System.out.println(row + " |");
       }

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Controls the process of a {@link MemberMain}, {@link StoreMember} or {@link Caller}. One thread at
- * a time uses it.
+ * Controls the process of a {@link MemberMain}, {@link StoreMember} or {@link Caller}. One thread
+ * at a time uses it.
  */
 final class MemberProcess {
   private static final List<String> JVM_OPTIONS =

@@ -106,13 +106,13 @@ class WorkPerRequestTest {
       textBlock =
           """
           # request,        requests, command, polls, messages, sent, syncs, written, heap
-          COMMAND,                 1,      16,    14,        4,    210,     3,    1695,   22900
+          COMMAND,                 1,      16,    14,        4,    210,     3,    1695,   21200
           COMMAND,                64,    1024,    14,        4, 136686,     3,  212578, 1353000
-          FORWARDED_COMMAND,       1,      16,    16,        6,    317,     3,    1695,   28200
-          AT_MOST_ONCE,            1,      16,    14,        4,    140,     3,     408,   23000
-          AT_MOST_ONCE,           64,    1024,    14,        4, 132206,     3,  204766, 1150000
-          READ,                    1,       0,     6,        4,     96,     0,       0,   13700
-          READ,                   64,       0,     6,        4,     96,     0,       0,   30200
+          FORWARDED_COMMAND,       1,      16,    16,        6,    317,     3,    1695,   25000
+          AT_MOST_ONCE,            1,      16,    14,        4,    140,     3,     408,   19500
+          AT_MOST_ONCE,           64,    1024,    14,        4, 132206,     3,  204766,  976000
+          READ,                    1,       0,     6,        4,     96,     0,       0,    9900
+          READ,                   64,       0,     6,        4,     96,     0,       0,   25700
           """)
   void doesNoMoreWorkThanStored(
       Request request,

@@ -104,7 +104,8 @@ class ReleasedMessagesTest {
     lines.addAll(lines(WireNumbers.all()));
     byte[] frame = new byte[FrameSequence.HEADER_BYTES + 5];
     Arrays.fill(frame, (byte) 7);
-    new FrameSequence().seal(frame, frame.length, true); // later frames depend on the receiver's random tags
+    new FrameSequence()
+        .seal(frame, frame.length, true); // later frames depend on the receiver's random tags
     lines.add("\nframe " + HEX.formatHex(frame));
     for (Record message : MessageSamples.all()) {
       lines.add("\n" + head(message));
