@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If the state machine returns another type, the command keeps its effect, and the caller gets a
- * {@link ResponseLostException}. A null result always reaches the caller.
+ * {@link ResponseLostException}. That includes an {@code Integer} for a {@code Long}. A null result
+ * always reaches the caller.
+ *
+ * <p>With {@code JsonCodec}, a result may also be a collection, a map or an optional. Wrap an array
+ * or a generic type of your own in a record.
  *
  * @param <R> the type of the result, or {@link Void} if there is none
  */

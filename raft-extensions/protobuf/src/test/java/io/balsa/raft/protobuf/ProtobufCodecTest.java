@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands are in the text format of {@code other.proto}, and the nodes have less. */
 class ProtobufCodecTest {
-  // docs/guides/state-machines.md begins
+  // docs/guides/formats.md begins
   static final RequestCodec<Command, Result> CODEC =
       ProtobufCodec.of(Command.getDefaultInstance(), Result.getDefaultInstance());
 
-  // docs/guides/state-machines.md ends
+  // docs/guides/formats.md ends
 
   private static final RequestCodec<ClosedEnums.Put, Result> CLOSED =
       ProtobufCodec.of(ClosedEnums.Put.getDefaultInstance(), Result.getDefaultInstance());

@@ -29,7 +29,7 @@ final class Feed extends TableStateMachine<String, Void> {
     return null;
   }
 
-  // docs/guides/client.md begins
+  // docs/guides/imports-and-feeds.md begins
   /** Returns up to 100 changes, or null if there are none yet. */
   List<String> from(int first) {
     List<String> next = changes.view().tailMap(first).values().stream().limit(100).toList();
@@ -51,5 +51,5 @@ final class Feed extends TableStateMachine<String, Void> {
       }
     }
   }
-  // docs/guides/client.md ends
+  // docs/guides/imports-and-feeds.md ends
 }

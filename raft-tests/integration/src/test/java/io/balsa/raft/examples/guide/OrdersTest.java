@@ -54,11 +54,11 @@ class OrdersTest {
   }
 
   static class Logins extends TableStateMachine<String, Void> {
-    // docs/guides/state-machines.md begins
+    // docs/guides/formats.md begins
     final Table<String, Timestamp> logins =
         table("logins", String.class, Timestamp::toByteArray, Timestamp::parseFrom);
 
-    // docs/guides/state-machines.md ends
+    // docs/guides/formats.md ends
 
     Logins() {
       super(JsonCodec.of(String.class, Void.class));

@@ -109,14 +109,14 @@ class DocumentationTest {
         .isEmpty();
   }
 
-  /** The changelog also names what has been removed. */
+  /** The upgrade steps also name what has been removed. */
   @Test
   void classesAndTheirMembersExist() {
     assertThat(
             wrong(
                 CLASS,
                 (page, name) ->
-                    page.endsWith("CHANGELOG.md") || hasMember(name.group(1), name.group(2))))
+                    page.endsWith("earlier-builds.md") || hasMember(name.group(1), name.group(2))))
         .isEmpty();
   }
 

@@ -110,12 +110,12 @@ class PublicApiTest {
     assertThat(mentions().filter(m -> m.type().isEquivalentTo(Optional.class))).isEmpty();
   }
 
-  /** The changelog names a break as {@code `Outer.Type`} or {@code `Outer.Type.member`}. */
+  /** An upgrade step names a break as {@code `Outer.Type`} or {@code `Outer.Type.member`}. */
   @Test
   void eachListedBreakHasAnUpgradeStep() throws IOException {
     String steps =
-        Pattern.compile("(?ms)^### Upgrade steps$.*?(?=^#{1,3} |\\z)")
-            .matcher(Files.readString(ROOT.resolve("CHANGELOG.md")))
+        Pattern.compile("(?ms)^## From the previous release$.*?(?=^## |\\z)")
+            .matcher(Files.readString(ROOT.resolve("docs/reference/earlier-builds.md")))
             .results()
             .findFirst()
             .orElseThrow()
@@ -128,7 +128,7 @@ class PublicApiTest {
             .map(exclude -> exclude.group(1).strip().replaceFirst("^([a-z]\\w*\\.)+(?=[A-Z])", ""))
             .map(name -> name.replaceAll("[$#]", "."));
     assertThat(breaks.filter(name -> !steps.contains("`" + name + "`")))
-        .as("breaks in pom.xml that \"Upgrade steps\" in CHANGELOG.md does not name")
+        .as("breaks in pom.xml that earlier-builds.md does not name for the previous release")
         .isEmpty();
   }
 
