@@ -32,8 +32,8 @@ public final class MultiPaxos extends PaxosProtocol<MultiPaxosServer> {
   /** Asks the leader for the decided commands from a slot on. */
   private record CatchUp(int firstSlot) {}
 
-  MultiPaxos(World world, int size, boolean hasTimers) {
-    super(world, size, hasTimers, id -> new MultiPaxosServer(id, size));
+  MultiPaxos(World world, int size) {
+    super(world, size, id -> new MultiPaxosServer(id, size));
   }
 
   /** Returns the running leader with the latest number, or null. */

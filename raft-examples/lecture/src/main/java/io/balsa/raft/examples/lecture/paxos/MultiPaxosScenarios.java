@@ -15,7 +15,7 @@ final class MultiPaxosScenarios {
         "stable-leader",
         "A stable leader skips phase 1",
         "§3",
-        world -> new MultiPaxos(world, 5, false),
+        world -> new MultiPaxos(world, 5),
         p -> true,
         List.of(
             Step.of(
@@ -51,7 +51,7 @@ final class MultiPaxosScenarios {
         "Commands of a crashed leader",
         "§3",
         world -> {
-          MultiPaxos p = new MultiPaxos(world, 3, true);
+          MultiPaxos p = new MultiPaxos(world, 3);
           p.act("prepare", "n1", "");
           return p;
         },

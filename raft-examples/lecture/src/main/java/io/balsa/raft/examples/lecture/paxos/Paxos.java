@@ -9,8 +9,8 @@ import java.util.Map;
 
 /** Servers that decide one value. At first, each server prefers a value with its own number. */
 public final class Paxos extends PaxosProtocol<PaxosServer> {
-  Paxos(World world, int size, boolean hasTimers) {
-    super(world, size, hasTimers, id -> new PaxosServer(id, size, "x=" + id));
+  Paxos(World world, int size) {
+    super(world, size, id -> new PaxosServer(id, size, "x=" + id));
   }
 
   @Override

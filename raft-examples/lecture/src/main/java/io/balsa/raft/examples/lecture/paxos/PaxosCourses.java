@@ -13,7 +13,7 @@ public final class PaxosCourses {
         "paxos",
         "Paxos",
         "number",
-        (world, size) -> new Paxos(world, size, true),
+        Paxos::new,
         List.of(
             PaxosScenarios.decision(),
             PaxosScenarios.decidedValue(),
@@ -28,7 +28,7 @@ public final class PaxosCourses {
         "multi-paxos",
         "Multi-Paxos",
         "number",
-        (world, size) -> new MultiPaxos(world, size, true),
+        MultiPaxos::new,
         List.of(MultiPaxosScenarios.stableLeader(), MultiPaxosScenarios.newLeader()));
   }
 }

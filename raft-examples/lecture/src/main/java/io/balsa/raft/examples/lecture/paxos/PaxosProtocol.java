@@ -57,15 +57,11 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
   final World world;
   final List<Node> nodes = new ArrayList<>();
 
-  /** Scenarios start phase 1 by actions, so they need no timers. */
-  private final boolean hasTimers;
-
   private final Narrator narrator;
   private final Client client;
 
-  PaxosProtocol(World world, int size, boolean hasTimers, IntFunction<S> server) {
+  PaxosProtocol(World world, int size, IntFunction<S> server) {
     this.world = world;
-    this.hasTimers = hasTimers;
     narrator = new Narrator(world.journal());
     client = new Client(world.network());
     for (int id = 1; id <= size; id++) {
@@ -117,7 +113,7 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
     for (Node node : nodes) {
       if (!isWaiting(node.server) || !node.isRunning) {
         restartTimer(node);
-      } else if (hasTimers && node.timeoutAt <= world.network().now()) {
+      } else if (node.timeoutAt <= world.network().now()) {
         timeout(node);
       }
     }
@@ -266,7 +262,7 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
 
   private NodeView view(Node node) {
     String role = node.isRunning ? role(node.server) : "stopped";
-    boolean showsTimer = hasTimers && node.isRunning && isWaiting(node.server);
+    boolean showsTimer = node.isRunning && isWaiting(node.server);
     return new NodeView(
         node.toString(),
         tone(role),

@@ -14,7 +14,7 @@ final class PaxosScenarios {
         "two-phases",
         "Two phases decide a value",
         "§2.2",
-        world -> new Paxos(world, 5, false),
+        world -> new Paxos(world, 5),
         p -> true,
         List.of(
             Step.of(
@@ -50,7 +50,7 @@ final class PaxosScenarios {
         "decided-value",
         "A decided value stays",
         "§2.2",
-        world -> new Paxos(world, 5, false),
+        world -> new Paxos(world, 5),
         p -> true,
         List.of(
             Step.of(
@@ -85,7 +85,7 @@ final class PaxosScenarios {
         "minority",
         "A value on a minority",
         "§2.2",
-        world -> new Paxos(world, 5, false),
+        world -> new Paxos(world, 5),
         p -> true,
         List.of(
             Step.of(
@@ -132,7 +132,7 @@ final class PaxosScenarios {
         "two-values",
         "Two different values are reported",
         "§2.2",
-        world -> new Paxos(world, 5, false),
+        world -> new Paxos(world, 5),
         p -> true,
         List.of(
             Step.of("n1 proposes x=1 with number 11.", "prepare n1", accepted("x=1", 1)),
@@ -168,7 +168,7 @@ final class PaxosScenarios {
         "duel",
         "Duelling proposers",
         "§2.4",
-        world -> new Paxos(world, 3, false),
+        world -> new Paxos(world, 3),
         p -> true,
         List.of(
             Step.of(
