@@ -61,7 +61,7 @@ final class MultiPaxosScenarios {
                 "n1 leads, and a client sets x=1. All servers learn the decision.",
                 "write x=1",
                 decided("n2", "x=1").and(decided("n3", "x=1"))),
-            Step.of(
+            Step.atOnce(
                 "Now the responses to n1 get lost. A client sets y=2.",
                 "cut n2 n1, cut n3 n1, write y=2",
                 hasAccepted("n2", 2).and(hasAccepted("n3", 2))),

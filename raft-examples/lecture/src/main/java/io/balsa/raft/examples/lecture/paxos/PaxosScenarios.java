@@ -53,7 +53,7 @@ final class PaxosScenarios {
         world -> new Paxos(world, 5),
         p -> true,
         List.of(
-            Step.of(
+            Step.atOnce(
                 """
                 The links to n4 and n5 fail. n1 proposes x=1.\
                 """,
@@ -88,7 +88,7 @@ final class PaxosScenarios {
         world -> new Paxos(world, 5),
         p -> true,
         List.of(
-            Step.of(
+            Step.atOnce(
                 "n1 starts phase 1 with number 11 (round 1, server 1). It prefers x=1.",
                 "prepare n1",
                 accepted("x=1", 1)),
@@ -135,14 +135,14 @@ final class PaxosScenarios {
         world -> new Paxos(world, 5),
         p -> true,
         List.of(
-            Step.of("n1 proposes x=1 with number 11.", "prepare n1", accepted("x=1", 1)),
-            Step.of(
+            Step.atOnce("n1 proposes x=1 with number 11.", "prepare n1", accepted("x=1", 1)),
+            Step.atOnce(
                 """
                 n1 crashes when only itself has accepted x=1. n3 proposes x=3 with number 13.\
                 """,
                 "separate n1 n2,n3,n4,n5, mendall, stop n1, prepare n3",
                 accepted("x=3", 1)),
-            Step.of(
+            Step.atOnce(
                 """
                 The messages of n3 get lost, too. So x=1 is on n1, and x=3 is on n3. Now n1 is back, but \
                 n2 and n4 crash. n5 starts phase 1 with number 15, and needs the promises of n1 and n3.\
@@ -171,7 +171,7 @@ final class PaxosScenarios {
         world -> new Paxos(world, 3),
         p -> true,
         List.of(
-            Step.of(
+            Step.atOnce(
                 "n1 starts phase 1 with number 11 (round 1, server 1).",
                 "prepare n1",
                 isDuelAt(11)),

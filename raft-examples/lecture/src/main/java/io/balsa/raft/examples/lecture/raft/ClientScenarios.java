@@ -23,7 +23,7 @@ final class ClientScenarios {
         world -> new RaftCluster(world, 5).withFirstTimer("n1"),
         settledUnder("n1"),
         List.of(
-            Step.of(
+            Step.atOnce(
                 """
                 Ada books seat 12. Five computers must remember it, even if one of them breaks.\
                 """,
@@ -42,7 +42,7 @@ final class ClientScenarios {
                 """,
                 "",
                 Conditions::isSettled),
-            Step.of(
+            Step.atOnce(
                 """
                 The leader breaks. The others hear nothing from it any more. The rings show how \
                 long each of them still waits.\
@@ -61,11 +61,11 @@ final class ClientScenarios {
                 """,
                 "",
                 Conditions::isSettled),
-            Step.of(
+            Step.atOnce(
                 "Ben wants seat 12, too. He asks the new leader.",
                 "read, say Ben Is_seat_12_free?",
                 cluster -> !cluster.client().isWaiting()),
-            Step.of(
+            Step.atOnce(
                 "Ben gets the right answer. The new leader knows that seat 12 belongs to Ada.",
                 "say Ben Oh,_it_is_taken!",
                 Conditions::isSettled)),
@@ -83,11 +83,11 @@ final class ClientScenarios {
         world -> new RaftCluster(world, 5).withFirstTimer("n1"),
         settledUnder("n1"),
         List.of(
-            Step.of(
+            Step.atOnce(
                 "A client sets x=1. All nodes execute the command.",
                 "write x=1",
                 Conditions::isSettled),
-            Step.of(
+            Step.atOnce(
                 """
                 A partition leaves the leader n1 with n2 only. A client asks n1 for x. n1 knows x=1, \
                 but another leader may have changed x meanwhile. So n1 first asks the other nodes \
@@ -104,7 +104,7 @@ final class ClientScenarios {
                 """,
                 "write x=2",
                 cluster -> cluster.leader().variables().toString().equals("x=2")),
-            Step.of(
+            Step.atOnce(
                 """
                 Another client asks n2 for its own state. This read needs no other node, so it is fast, \
                 and works during the partition.\

@@ -158,7 +158,7 @@ final class ElectionScenarios {
         world -> new RaftCluster(world, 5).withFirstTimer("n1"),
         settledUnder("n1"),
         List.of(
-            Step.of(
+            Step.atOnce(
                 """
                 The network fails and separates n1 and n2 from the three other nodes. A client still \
                 reaches n1, and asks it to set x=1.\

@@ -19,7 +19,7 @@ final class OperationScenarios {
         world -> new RaftCluster(world, 3).withFirstTimer("n1"),
         settledUnder("n1"),
         List.of(
-            Step.of(
+            Step.atOnce(
                 """
                 The cluster gets two more nodes in one change. If each node switched from three to \
                 five members at its own time, n1 and n2 could be a majority of the old members, while \
@@ -64,7 +64,7 @@ final class OperationScenarios {
                 """,
                 "stop n3, write x=1, write y=2, write x=3",
                 nodeHas("n1", "x=3 y=2")),
-            Step.of(
+            Step.atOnce(
                 """
                 n1 writes a snapshot. It contains the present values of the variables, without the \
                 history. It also contains the index and the term of the last entry that it \
@@ -72,7 +72,7 @@ final class OperationScenarios {
                 """,
                 "snapshot n1, write z=4",
                 nodeHas("n1", "x=3 y=2 z=4")),
-            Step.of(
+            Step.atOnce(
                 """
                 The log becomes shorter. n1 writes a second snapshot, and deletes the entries that \
                 the first one covers. It keeps the later entries, in case a follower is only \
@@ -80,7 +80,7 @@ final class OperationScenarios {
                 """,
                 "snapshot n1",
                 cluster -> true),
-            Step.of(
+            Step.atOnce(
                 """
                 n3 restarts. It needs entry 2, but the leader no longer has this entry. So the leader \
                 offers its snapshot with the message InstallSnapshot.\

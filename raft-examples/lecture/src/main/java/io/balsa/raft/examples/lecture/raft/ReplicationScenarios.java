@@ -145,7 +145,7 @@ final class ReplicationScenarios {
                 """,
                 "stop n5, expire n1",
                 leads("n1", 4)),
-            Step.of(
+            Step.atOnce(
                 """
                 n1 leads term 4, and its link to n4 fails. n1 continues to copy b=2, an entry of term \
                 2, to n3.\
@@ -197,7 +197,7 @@ final class ReplicationScenarios {
                 """,
                 "write x=1",
                 Conditions::isSettled),
-            Step.of(
+            Step.atOnce(
                 "Now the responses to n1 get lost. A client sets y=2.",
                 "cut n2 n1, cut n3 n1, write y=2",
                 copies("y=2", 3)),

@@ -35,7 +35,7 @@ public record Guide(List<Mark> marks) {
     for (int step = 0; step < runs.get(0).steps().size(); step++) {
       int number = step;
       marks.add(mark(runs, runs.stream().map(run -> run.steps().get(number).text())));
-      runs.forEach(run -> run.steps().get(number).actions().forEach(run::act));
+      runs.forEach(run -> run.startStep(number));
       if (!awaitEnd(runs, step)) {
         return null;
       }

@@ -2,7 +2,9 @@ package io.balsa.raft.examples.lecture.simulation;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * One run of a protocol. The start, the actions and their times determine everything, so {@link
@@ -23,6 +25,12 @@ public final class Run<P extends Protocol> {
 
   /** The actions that will be repeated, with their times. */
   private final Deque<String> repeated = new ArrayDeque<>();
+
+  /**
+   * The times at which a text of the scenario describes the state before the actions of its step.
+   * These actions are repeated only when the clock moves on, so that the picture matches the text.
+   */
+  private final Set<Long> stops = new HashSet<>();
 
   private boolean hasBegun;
 
@@ -62,6 +70,7 @@ public final class Run<P extends Protocol> {
    */
   public Run<P> at(long time) {
     Run<P> copy = new Run<>(course, scenario, seed);
+    copy.stops.addAll(stops);
     copy.replay(history + (repeated.isEmpty() ? "" + now() : String.join("/", repeated)), time);
     return copy;
   }
@@ -69,7 +78,7 @@ public final class Run<P extends Protocol> {
   /** Repeats actions with their times, as in a link. Later actions follow when their time comes. */
   private void replay(String actions, long end) {
     repeated.addAll(List.of(actions.split("/")));
-    repeatActions();
+    repeatActionsUnlessAtStop();
     while (now() < end) {
       advance();
     }
@@ -77,6 +86,12 @@ public final class Run<P extends Protocol> {
 
   private static long timeOf(String action) {
     return Long.parseLong(action.split("\\.", 2)[0]);
+  }
+
+  private void repeatActionsUnlessAtStop() {
+    if (!stops.contains(now())) {
+      repeatActions();
+    }
   }
 
   private void repeatActions() {
@@ -120,7 +135,17 @@ public final class Run<P extends Protocol> {
    */
   public void act(String action) {
     repeated.clear();
+    stops.clear();
     execute(action);
+  }
+
+  /** Executes the actions of a step of the scenario. */
+  void startStep(int number) {
+    Step<P> step = scenario.steps().get(number);
+    if (!step.actsAtOnce()) {
+      stops.add(now());
+    }
+    step.actions().forEach(this::execute);
   }
 
   private void execute(String action) {
@@ -141,9 +166,10 @@ public final class Run<P extends Protocol> {
   /** Passes one millisecond, unless the run is over. */
   public void advance() {
     if (!protocol.isOver()) {
+      repeatActions(); // those that have waited at a stop
       world.network().tick().forEach(protocol::receive);
       protocol.tick();
-      repeatActions();
+      repeatActionsUnlessAtStop();
       hasBegun |= scenario.begin().test(protocol);
     }
   }
