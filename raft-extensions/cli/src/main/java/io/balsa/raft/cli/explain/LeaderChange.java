@@ -114,16 +114,15 @@ public final class LeaderChange {
     if (end == null) {
       return silence;
     }
-    Instant from = end.time().minus(history.delay());
-    Instant begin =
-        events.stream()
-            .filter(event -> isOfLeadership(event) && !event.time().isBefore(from))
-            .map(NodeEvent::time)
-            .findFirst()
-            .orElse(end.time());
-    List<NodeEvent> causes = history.problems(former, begin, end.time());
+    // Without a later event, the node may have led for any time after its last one. Then only the
+    // problems that have not ended can be a cause, and not a pause that the leader has survived.
+    boolean hasEnded = !isOfLeadership(end);
+    List<NodeEvent> causes =
+        hasEnded ? problemsBefore(end, events) : history.problems(former, Instant.MAX, Instant.MAX);
     causes.forEach(cause -> evidence.add(new Evidence(former, cause)));
-    evidence.add(new Evidence(former, end));
+    if (hasEnded) {
+      evidence.add(new Evidence(former, end));
+    }
     if (!causes.isEmpty()) {
       return "%s reported: %s. %s".formatted(former, causes.getLast().text(), silence).strip();
     } else if (missing != null) {
@@ -135,12 +134,24 @@ public final class LeaderChange {
     }
     List<Evidence> others = isFailure ? problemsOfOthers() : List.of();
     evidence.addAll(0, others);
-    boolean steppedDown = end.kind() == Kind.ROLE && end.term() == formerTerm;
+    boolean steppedDown = hasEnded && end.kind() == Kind.ROLE && end.term() == formerTerm;
     StringBuilder answer = new StringBuilder(former + " ");
     answer.append(steppedDown ? end.text() : "reported no problem").append('.');
     others.forEach(e -> answer.append(" %s reported: %s.".formatted(e.node(), e.text())));
     boolean isExplained = steppedDown || !isFailure || !others.isEmpty();
     return answer + (isExplained ? "" : " Check the network between the nodes.");
+  }
+
+  /** Returns the problems that the former leader had shortly before the end of its leadership. */
+  private List<NodeEvent> problemsBefore(NodeEvent end, List<NodeEvent> events) {
+    Instant from = end.time().minus(history.delay());
+    Instant begin =
+        events.stream()
+            .filter(event -> isOfLeadership(event) && !event.time().isBefore(from))
+            .map(NodeEvent::time)
+            .findFirst()
+            .orElse(end.time());
+    return history.problems(former, begin, end.time());
   }
 
   /** Returns the problems that the other nodes had before they knew the new leader. */
@@ -162,8 +173,8 @@ public final class LeaderChange {
   }
 
   /**
-   * Returns the first event after the leadership. If the events of the leadership are missing, the
-   * process has started again since then. Returns null without events.
+   * Returns the first event after the leadership, or else its last event. If the events of the
+   * leadership are missing, the process has started again since then. Returns null without events.
    */
   private NodeEvent endOfLeadership(List<NodeEvent> events) {
     NodeEvent start = null;

@@ -77,6 +77,32 @@ class ClusterHistoryTest {
         .containsExactly("the disk is slow", "became follower", "became leader");
   }
 
+  @Test
+  void pauseThatTheLeaderSurvivedDoesNotExplainItsCrash() {
+    Explanation change = replacementAfterCrash(event(5, Kind.PAUSE, false, "paused for 700 ms"));
+    assertThat(change.answer())
+        .endsWith("the leader of term 2. n1 does not respond now: connection refused.");
+    assertThat(change.evidence()).isEmpty();
+  }
+
+  @Test
+  void diskOfACrashedLeaderWasStillSlow() {
+    assertThat(replacementAfterCrash(SLOW_DISK).answer())
+        .endsWith("n1 reported: the disk is slow. n1 does not respond now: connection refused.");
+  }
+
+  private static Explanation replacementAfterCrash(NodeEvent last) {
+    NodeEvent elected = event(-60, Kind.ROLE, false, "became leader in term 2");
+    NodeEvent known =
+        new NodeEventRecord(at(65), Kind.LEADER, false, 3, N2, 0, 0, "the leader is n2");
+    ClusterHistory history =
+        new ClusterHistory(
+            Map.of(),
+            Map.of(N1, List.of(elected, last), N2, List.of(known)),
+            Map.of(N1, "connection refused"));
+    return LeaderChange.explain(history, 3);
+  }
+
   /** The other node was paused, and reports that on its own clock, which is an hour ahead. */
   @Test
   void healthyLeaderLosesItsQuorum() {
