@@ -43,6 +43,7 @@ final class PageData {
   }
 
   private final ClusterWatch watch;
+  private final boolean isConnecting;
   private final ClusterView cluster;
   private final ClusterHistory history;
 
@@ -51,6 +52,7 @@ final class PageData {
 
   PageData(ClusterWatch watch) {
     this.watch = watch;
+    isConnecting = watch.isConnecting(); // first, so that the view has the awaited responses
     cluster = watch.view();
     history = cluster.history();
     history.events().forEach((id, all) -> all.forEach(event -> events.add(new Line(id, event))));
@@ -63,7 +65,11 @@ final class PageData {
 
   Map<String, Object> cluster() {
     Map<String, Object> data = new LinkedHashMap<>();
-    if (cluster.configuration().members().isEmpty() && cluster.nodes().isEmpty()) {
+    if (isConnecting) {
+      data.put("verdict", "connecting…");
+      data.put("problems", List.of("Not all nodes have responded yet"));
+      return data;
+    } else if (cluster.configuration().members().isEmpty() && cluster.nodes().isEmpty()) {
       data.put("verdict", NO_RESPONSE);
       data.put("problems", List.of(watch.problems()));
       return data;

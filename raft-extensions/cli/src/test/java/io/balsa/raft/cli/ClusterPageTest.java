@@ -102,7 +102,7 @@ class ClusterPageTest {
     String silent = "127.0.0.1:" + FreePort.find();
     try (ClusterPage page =
         ClusterPage.open(List.of(silent), null, RaftAdmin::connectInsecure, 0)) {
-      assertThat(get(page, "/cluster/nosuch"))
+      assertThat(await(page, "nosuch", d -> !d.toString().contains("connecting…")).toString())
           .contains("no node responds")
           .containsOnlyOnce(silent);
     }

@@ -29,7 +29,8 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>Asks each node at most once in {@link #PERIOD_MILLIS}, however often {@link #refresh} is
  *       called, and never otherwise.
- *   <li>A node that hangs delays the others by {@link #PATIENCE_MILLIS} at most.
+ *   <li>A node that hangs delays the others by {@link #PATIENCE_MILLIS} at most, except while the
+ *       watch {@linkplain #isConnecting is connecting}.
  * </ul>
  */
 public final class ClusterWatch implements AutoCloseable {
@@ -43,6 +44,7 @@ public final class ClusterWatch implements AutoCloseable {
   private final List<String> given;
   private final Map<String, NodeWatch> watches = new LinkedHashMap<>();
   private final LongSupplier nanoTime;
+  private final long createdAt;
   private long nextRefresh;
 
   /**
@@ -62,7 +64,8 @@ public final class ClusterWatch implements AutoCloseable {
     this.given = given;
     this.connector = connector;
     this.nanoTime = nanoTime;
-    nextRefresh = nanoTime.getAsLong();
+    createdAt = nanoTime.getAsLong();
+    nextRefresh = createdAt;
   }
 
   /** Asks the nodes if their facts are old, and waits for the responses for a short time. */
@@ -116,6 +119,18 @@ public final class ClusterWatch implements AutoCloseable {
       }
     });
     watches.keySet().removeIf(address -> !given.contains(address) && !others.contains(address));
+  }
+
+  /**
+   * Returns whether the first response of a node is still missing in the first 5 s of the watch. A
+   * {@link #view} would count this node as failed, although it may only be slow.
+   */
+  public synchronized boolean isConnecting() {
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - createdAt);
+    return ageMillis < NodeWatch.SILENCE_MILLIS
+        && watches.keySet().containsAll(given) // not after an invalid name of the group
+        && (watches.values().stream().anyMatch(NodeWatch::isConnecting)
+            || !watches.keySet().containsAll(addressesOfOthers()));
   }
 
   /** Returns the latest known configuration. */
@@ -199,8 +214,10 @@ public final class ClusterWatch implements AutoCloseable {
   public synchronized String problems() {
     List<String> problems = new ArrayList<>();
     watches.forEach((address, watch) -> {
-      String problem = String.valueOf(watch.problem());
-      problems.add(problem.contains(address) ? problem : address + ": " + problem);
+      String problem = watch.problem();
+      if (problem != null) { // the node may have responded a moment ago
+        problems.add(problem.contains(address) ? problem : address + ": " + problem);
+      }
     });
     return String.join("; ", problems);
   }

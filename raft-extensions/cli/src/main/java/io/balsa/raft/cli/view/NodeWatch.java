@@ -25,7 +25,7 @@ public final class NodeWatch implements AutoCloseable {
    * The age from which facts no longer count while the next response is missing. It is not measured
    * from the request, because a page that was paused has asked nothing for any length of time.
    */
-  private static final long SILENCE_MILLIS = ClusterWatch.PERIOD_MILLIS + 3_000;
+  static final long SILENCE_MILLIS = ClusterWatch.PERIOD_MILLIS + 3_000;
 
   private final RaftAdmin admin;
   private final LongSupplier nanoTime;
@@ -100,6 +100,11 @@ public final class NodeWatch implements AutoCloseable {
   /** Returns the oldest and the latest metrics of the last minute, or null before two responses. */
   public synchronized Sample[] samples() {
     return samples.size() < 2 ? null : new Sample[] {samples.getFirst(), samples.getLast()};
+  }
+
+  /** Returns whether the node has neither responded nor failed so far. */
+  synchronized boolean isConnecting() {
+    return status == null && failure == null;
   }
 
   /** Returns why the node does not respond, or null if it does. */

@@ -18,7 +18,7 @@ let isLost = false;
 let isCurrent = false;
 let wake;
 
-const sentence = text => text && (/[.!?]$/.test(text) ? text : `${text}.`);
+const sentence = text => text && (/[.!?…]$/.test(text) ? text : `${text}.`);
 
 /** Returns the local time, and for earlier days also the date. */
 function clock(time) {
