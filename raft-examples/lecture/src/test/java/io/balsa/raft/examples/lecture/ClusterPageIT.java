@@ -51,6 +51,25 @@ class ClusterPageIT {
             "new state: ▲ of later release");
   }
 
+  @Test
+  void showsLongNodeIds() throws Exception {
+    String address = pageWith(Files.readString(RESOURCES.resolve("check-names.js")));
+    String frames =
+        """
+        <script>onmessage = event => document.body.append(event.data + '\\n');</script>
+        <body><iframe src="%1$s" width="320"></iframe><iframe src="%1$s" width="390"></iframe>
+        <iframe src="%1$s" width="1366" height="768"></iframe></body>
+        """
+            .formatted(address);
+    Path sizes = Files.writeString(Chromium.TARGET.resolve("test-names.html"), frames);
+
+    String page =
+        Chromium.browse(
+            profile, "--virtual-time-budget=5000", "--dump-dom", sizes.toUri().toString());
+
+    assertThat(page).contains("320: readable", "390: readable", "1366: readable");
+  }
+
   /** Writes a copy of the page that runs a script, and returns its address. */
   private static String pageWith(String script) throws IOException {
     String tool =

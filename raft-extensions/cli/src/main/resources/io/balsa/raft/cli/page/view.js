@@ -167,6 +167,7 @@ class Picture {
 
   createNode({id}) {
     const e = make(this.onNode ? 'button' : 'div', 'node');
+    e.style.setProperty('--letters', id.length);
     if (this.onNode) e.onclick = () => this.onNode(id);
     return e;
   }
