@@ -130,7 +130,8 @@ final class PageData {
     if (samples != null) {
       double seconds = (samples[1].nanoTime() - samples[0].nanoTime()) / 1e9;
       data.put("entries", (samples[1].commitIndex() - samples[0].commitIndex()) / seconds);
-      data.put("diskMillis", millis(recent(samples, NodeMetrics::fsync)));
+      LatencyHistogram fsync = recent(samples, NodeMetrics::fsync);
+      data.put("diskMillis", fsync.count() == 0 ? null : millis(fsync));
     }
   }
 

@@ -70,7 +70,7 @@ public final class NodeWatch implements AutoCloseable {
     }
     events = nextEvents;
     samples.addLast(new Sample(respondedAt, status.commitIndex(), metrics));
-    while (samples.size() > 2 && respondedAt - samples.getFirst().nanoTime > RANGE_NANOS) {
+    while (respondedAt - samples.getFirst().nanoTime > RANGE_NANOS) {
       samples.removeFirst();
     }
   }

@@ -176,7 +176,8 @@ async function explain(id, details) {
   const why = await request(`explain/${encodeURIComponent(latest.group)}?${id}`).then(
     found => found ?? {answer: 'No node has this event any more.', evidence: []},
     () => ({answer: NO_DATA, evidence: []}));
-  details.replaceChildren(details.firstChild, make('p', '', why.answer), evidence(why));
+  [...details.children].slice(1).forEach(e => e.remove()); // the summary stays, and keeps the focus
+  details.append(make('p', '', why.answer), evidence(why));
 }
 
 function drawEvents({events}) {
@@ -250,7 +251,7 @@ function draw(data) {
   if (data.groups) drawHosts(data);
   if (data.members) {
     const silent = data.members.filter(m => m.isVoter && isSilent(m)).length;
-    drawQuorum($('quorum'), {groups: [{yes: data.voters - silent, of: data.voters, text: 'voters respond'}]});
+    drawQuorum($('quorum'), {groups: data.voters ? [{yes: data.voters - silent, of: data.voters, text: 'voters respond'}] : []});
     drawPicture(data);
     drawMembers(data);
     drawLeaders(data);
