@@ -186,6 +186,7 @@ function drawActions() {
   const message = run?.state.messages.find(m => String(m.id) === id);
   const leaders = runs.map(r => r.leader()?.id);
   const broken = runs.map(r => r.state.cuts.length > 0 || r.state.nodes.some(n => n.tone === 'stopped'));
+  runs.forEach(r => r.picture.nodes.forEach((e, name) => e.ariaPressed = r === run && name === id));
   const focused = $('actions').querySelector(':focus');
   fill($('actions'), [selected, node?.actions, message?.id, leaders, broken, state.runs.map(r => r.actions)], () => {
     if (isTranscript()) return [];
@@ -429,6 +430,7 @@ function openHash() {
     setMode('free');
   } catch {
     start(STORY);
+    if (location.hash) $('problem').textContent = 'This link leads to no scenario, so the story plays instead.';
   }
 }
 
@@ -482,7 +484,7 @@ addEventListener('keydown', event => {
     ArrowRight: stepForward, PageDown: stepForward, ArrowLeft: stepBack, PageUp: stepBack,
     ' ': event.target.matches('button, summary, select, #details') ? undefined : () => $('play').click(),
     l: () => setMode(body.dataset.mode === 'lecture' ? 'free' : 'lecture'),
-    Escape: () => { $('more').open = false; setMode('free'); },
+    Escape: () => { $('more').open = false; selected = ''; setMode('free'); },
   }[event.key];
   if (action) {
     event.preventDefault();

@@ -24,9 +24,11 @@ final class Ballot {
     List<Server> running =
         cluster.servers().values().stream().filter(server -> server.raft() != null).toList();
     long term = running.stream().mapToLong(server -> server.raft().term()).max().orElse(0);
+    Server leader = cluster.leader();
+    boolean isWon = leader != null && leader.raft().term() == term; // a loser may not know it yet
     List<Server> candidates =
         running.stream()
-            .filter(s -> s.raft().role() == Role.CANDIDATE && s.raft().term() == term)
+            .filter(s -> !isWon && s.raft().role() == Role.CANDIDATE && s.raft().term() == term)
             .sorted(Comparator.comparing(Server::id))
             .toList();
     Agreement agreement = new Agreement(term);
@@ -37,7 +39,6 @@ final class Ballot {
           id -> hasVotedFor(candidate.id(), term, id),
           "vote for " + candidate.id());
     }
-    Server leader = cluster.leader();
     if (candidates.isEmpty() && leader != null && !leader.disk().entries().isEmpty()) {
       addCopies(agreement, leader);
     }

@@ -115,6 +115,10 @@ public final class Network {
     return inFlight.stream().anyMatch(message);
   }
 
+  boolean hasCuts() {
+    return !cutLinks.isEmpty();
+  }
+
   private static String link(String from, String to) {
     return from + ">" + to;
   }

@@ -158,6 +158,12 @@ public final class Run<P extends Protocol> {
     String[] words = action.split(" ");
     String first = words.length > 1 ? words[1] : "";
     String second = words.length > 2 ? words[2] : "";
+    if (words[0].equals("separate")) {
+      String text = "The network separates " + first + " from " + second + ".";
+      journal().explain("", text.replace(",", ", "), "");
+    } else if (words[0].equals("mendall") && world.network().hasCuts()) {
+      journal().explain("", "All links work again.", "");
+    }
     if (!world.network().act(words[0], first, second)) {
       protocol.act(words[0], first, second);
     }
