@@ -217,7 +217,8 @@ function describe({verdict, problems, warnings = [], groups, hosts}) {
   const calm = groups ? `${whole.format(groups.length)} groups on ${whole.format(hosts.length)} ${hosts.length > 1 ? 'hosts' : 'host'}` : 'No node reports a problem';
   return {
     text: sentence(verdict[0].toUpperCase() + verdict.slice(1)),
-    why: sentence(first ? first + (others.length ? ` (and ${others.length} more)` : '') : calm),
+    why: sentence(first ?? calm),
+    others,
   };
 }
 
@@ -228,6 +229,10 @@ function drawHeadline() {
   const show = (title, headline) => {
     document.title = `${name}: ${title}`;
     drawSentence($('say'), headline);
+    const {others = []} = headline;
+    $('others').hidden = others.length === 0;
+    $('others').querySelector('summary').textContent = `${others.length} more`;
+    fill($('others').querySelector('ol'), others, () => others.map(text => make('li', '', sentence(text))));
   };
   $('group').textContent = location.hash.slice(1) || name;
   $('back').hidden = !location.hash;
