@@ -56,9 +56,14 @@ public final class OutcomeBatcher {
       add(origin, Packet.Outcome.executed(id, index, response));
     } else if (response.length > maxResultBytes) {
       long most = Math.max(limits.commandBytes(), maxResultBytes);
-      lose(origin, id, index, response, "node %s accepts at most %d bytes".formatted(origin, most));
+      String why =
+          "node %s accepts at most %d bytes. That memory limit is heap/16, and at most 64 MiB";
+      lose(origin, id, index, response, why.formatted(origin, most));
     } else if (!addInParts(origin, id, index, response)) {
-      lose(origin, id, index, response, "too many large results wait on the leader");
+      String why =
+          "the leader has dropped it for lack of memory: too many large results wait for the"
+              + " network. Start fewer requests at a time";
+      lose(origin, id, index, response, why);
     }
   }
 

@@ -28,7 +28,11 @@ final class IncompleteResults {
     if (parts == null) {
       long size = part.resultBytes();
       if (size < 0 || size > budget.limit() || !budget.take(size)) {
-        return lost(part, "this node has no room for its result of " + size + " bytes");
+        return lost(
+            part,
+            ("this node has dropped its result of %d bytes for lack of memory. Start fewer requests"
+                    + " at a time")
+                .formatted(size));
       }
       parts = new ResultParts((int) size);
       byRequest.put(part.id(), parts);

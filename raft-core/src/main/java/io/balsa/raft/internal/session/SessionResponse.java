@@ -63,13 +63,25 @@ public final class SessionResponse {
   }
 
   /**
-   * Returns the response to a repeated command that was executed before, but whose result is no
-   * longer stored.
+   * Returns the response to a repeated command that was executed before, but whose result had no
+   * room in {@link KeptResults}.
    */
   public static byte[] notKept() {
+    return noLongerStored(
+        "it was dropped for lack of memory. Start fewer commands with large results at a time (see"
+            + " \"Memory\" in docs/reference/configuration.md)");
+  }
+
+  /** Returns the response to a command that a state on disk already contained at startup. */
+  static byte[] lostInRestart() {
+    return noLongerStored("a node was restarted");
+  }
+
+  private static byte[] noLongerStored(String cause) {
     return failed(
         Failure.RESPONSE_LOST,
-        "the state machine got the command exactly once, but its result is no longer stored");
+        "the state machine got the command exactly once, but its result is no longer stored: "
+            + cause);
   }
 
   static byte[] rejected(CommandRejectedException rejection) {

@@ -60,7 +60,7 @@ class OutcomeBatcherTest {
     Packet.Outcome outcome = link.outcomes().get(0).get(0);
     assertThat(outcome.failure()).isEqualTo(Failure.RESPONSE_LOST);
     assertThat(new String(outcome.response(), StandardCharsets.UTF_8))
-        .contains("index 11", "2001 bytes", "2000 bytes");
+        .contains("index 11", "2001 bytes", "2000 bytes", "heap/16");
   }
 
   @Test
@@ -82,6 +82,9 @@ class OutcomeBatcherTest {
             tuple(2L, Failure.RESPONSE_LOST, 0L),
             tuple(3L, null, 0L),
             tuple(3L, null, 2000L));
+    assertThat(link.outcomes().stream().flatMap(List::stream))
+        .filteredOn(outcome -> outcome.failure() != null)
+        .allMatch(lost -> new String(lost.response(), StandardCharsets.UTF_8).contains("memory"));
   }
 
   @Test

@@ -122,6 +122,8 @@ class ForwardedRequestsTest {
       assertThatThrownBy(() -> lost.future.getNow(null))
           .hasCauseInstanceOf(ResponseLostException.class);
     }
+    assertThatThrownBy(() -> proposals.get(1).future.getNow(null))
+        .hasMessageContaining("for lack of memory");
     assertThat(results.taken()).isEqualTo(6);
     forwarding.onDisconnected(LEADER);
     assertThat(results.taken()).isZero();

@@ -325,7 +325,9 @@ class SessionTableTest {
     }
     assertThat(results.bytes()).isLessThanOrEqualTo(200);
     assertThat(execute(session, 5, 1, "x")).containsExactly(5);
-    assertThatThrownBy(() -> execute(session, 1, 1, "x")).isInstanceOf(ResponseLostException.class);
+    assertThatThrownBy(() -> execute(session, 1, 1, "x"))
+        .isInstanceOf(ResponseLostException.class)
+        .hasMessageContaining("for lack of memory");
     assertThat(journal.executed).hasSize(5);
   }
 
@@ -383,7 +385,10 @@ class SessionTableTest {
     byte[] data = SessionEntry.of(new ClientRequest.Propose(session, 1, 1, new byte[] {1}), 0);
     table.apply(++index, data, null);
     assertThat(journal.executed).isEmpty();
-    assertThatThrownBy(() -> execute(session, 1, 1, "a")).isInstanceOf(ResponseLostException.class);
+    assertThatThrownBy(() -> execute(session, 1, 1, "a"))
+        .isInstanceOf(ResponseLostException.class)
+        .hasMessageContaining("restarted")
+        .hasMessageNotContaining("memory");
     assertThat(execute(session, 2, 1, "b")).containsExactly(1);
   }
 

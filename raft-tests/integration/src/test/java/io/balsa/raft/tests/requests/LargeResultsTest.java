@@ -124,7 +124,9 @@ class LargeResultsTest {
       assertThat(small.get(0)).isCompleted();
       Throwable failure = large.get(7).handle((result, why) -> why).join();
       if (flood == Flood.COMMANDS || flood == Flood.COMMANDS_WITHOUT_SESSION) {
-        assertThat(failure).isInstanceOf(ResponseLostException.class);
+        assertThat(failure)
+            .isInstanceOf(ResponseLostException.class)
+            .hasMessageContaining("for lack of memory");
       } else {
         assertThat(failure).matches(why -> why instanceof NotExecutedException e && e.isOverload());
       }

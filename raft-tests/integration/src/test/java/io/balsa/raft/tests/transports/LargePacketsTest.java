@@ -156,7 +156,8 @@ class LargePacketsTest {
         assertContent(together.get(i), sizes.get(i));
       }
       assertThatThrownBy(() -> response(client.propose(number(most + 1))))
-          .hasCauseInstanceOf(ResponseLostException.class);
+          .hasCauseInstanceOf(ResponseLostException.class)
+          .hasMessageContaining("memory");
     }
   }
 
