@@ -87,9 +87,10 @@ public final class ProgressMonitor {
   }
 
   /** Returns that the state does not keep up with the cluster or its timers, or an empty string. */
-  String lag() {
+  String lag(String catchUp) {
     if (ticksBehind >= (ticksWithoutLeader == 0 ? LAG : 2 * LAG) * electionTicks) {
-      return BEHIND; // later without a leader, because the lag begins before the loss is noticed
+      // Later without a leader, because the lag begins before the loss is noticed.
+      return catchUp.isEmpty() ? BEHIND : "requests wait while this node is " + catchUp;
     }
     return ticksOverdue < LAG * electionTicks ? "" : LATE_TIMERS;
   }
