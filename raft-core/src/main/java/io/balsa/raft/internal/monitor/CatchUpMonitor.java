@@ -22,11 +22,13 @@ public final class CatchUpMonitor {
   /**
    * The position of a node.
    *
-   * @param target the latest commit index that the node knows
+   * @param committed the commit index of the node's own log
+   * @param target the latest commit index that the node has heard of
    */
   public record Position(
       boolean hasLeader,
       long applied,
+      long committed,
       long target,
       NodeStatus.@Nullable DownloadProgress download,
       @Nullable Restore restore) {}
@@ -82,7 +84,12 @@ public final class CatchUpMonitor {
     } else if (position.restore != null) {
       return "restoring a snapshot: " + share(position.restore.read, position.restore.bytes);
     }
-    return position.applied < position.target
+    long notReceived = position.hasLeader ? position.target - position.committed : 0;
+    long notApplied = position.committed - position.applied;
+    if (notReceived > Math.max(0, notApplied)) {
+      return "receiving the log: at index " + position.committed + " of " + position.target;
+    }
+    return notApplied > 0
         ? "replaying the log: at index " + position.applied + " of " + position.target
         : "";
   }

@@ -19,7 +19,7 @@ class CatchUpMonitorTest {
   /** Applies one entry per tick. */
   private void replay(int entries) {
     for (int applied = 0; applied < entries; applied++) {
-      monitor.onBehind(new Position(true, applied, entries, null, null), now++);
+      monitor.onBehind(new Position(true, applied, entries, entries, null, null), now++);
     }
   }
 
@@ -36,6 +36,12 @@ class CatchUpMonitorTest {
   }
 
   @Test
+  void namesTheTransferIfMostEntriesHaveNotArrived() {
+    monitor.onBehind(new Position(true, 18, 20, 90, null, null), now);
+    assertThat(monitor.progress()).isEqualTo("receiving the log: at index 20 of 90");
+  }
+
+  @Test
   void shortWorkIsNotLogged() {
     replay(100);
     monitor.onReady();
@@ -49,7 +55,7 @@ class CatchUpMonitorTest {
     assertThat(monitor.progress()).isEmpty();
     assertThat(lines).isEmpty();
 
-    monitor.onBehind(new Position(false, 0, 0, null, null), now++);
+    monitor.onBehind(new Position(false, 0, 0, 0, null, null), now++);
     replay(5);
     assertThat(monitor.progress()).isEqualTo("replaying the log: at index 4 of 5");
   }

@@ -1,14 +1,11 @@
 package io.balsa.raft.tests.health;
 
 import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
-import static io.balsa.raft.tests.support.SingleThreadCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.status.NodeStatus;
-import io.balsa.raft.status.NodeStatus.State;
 import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
@@ -128,17 +125,5 @@ class CatchUpTest {
         .startsWith("LAGGING")
         .contains("restoring a snapshot: 89% of 4,000,")
         .doesNotContain("disk", "network");
-  }
-
-  @Test
-  void newNodeReportsItsDownload() {
-    compact();
-    RaftNode<?> fresh = cluster.start("n4", new LargeState(false));
-    cluster.node("n1").changeConfiguration(c -> c.withLearner(member("n4")));
-    cluster.runUntil(() -> fresh.status().health().problem().contains("%"));
-
-    assertThat(fresh.status().health().state()).isEqualTo(State.WAITING);
-    assertThat(fresh.status().health().problem())
-        .matches(".*downloading a snapshot from n.: \\d+% of 4,000,... bytes");
   }
 }

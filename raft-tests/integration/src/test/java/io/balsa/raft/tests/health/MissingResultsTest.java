@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A cluster has a leader, and all heartbeats arrive, but requests have no results. */
 class MissingResultsTest {
   private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
+  private static final String DOWNLOAD = "downloading a snapshot from n.: 0% of \\d+ bytes";
 
   private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
@@ -184,6 +185,7 @@ class MissingResultsTest {
     leader.changeConfiguration(c -> c.withLearner("n4=memory:4"));
     runFor(8000);
     assertThat(fresh.status().health().problem()).startsWith("waiting for the data of leader");
+    assertThat(fresh.status().health().problem()).containsPattern(DOWNLOAD);
     runFor(5000);
     assertThat(fresh.status().health().problem()).contains("has not grown", "Check its disk");
     assertThat(fresh.events()).filteredOn(e -> e.text().contains("has not grown")).hasSize(1);
@@ -214,6 +216,8 @@ class MissingResultsTest {
     network.heal();
     runFor(8000);
     assertThat(follower.status().snapshotDownload()).isNotNull();
+    assertThat(follower.status().ready().reason()).containsPattern(DOWNLOAD);
+    assertThat(follower.status().health().problem()).containsPattern(DOWNLOAD);
     assertThat(follower.status().health().conditions()).contains(Condition.LAGGING);
   }
 
