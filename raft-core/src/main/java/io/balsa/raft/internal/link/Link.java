@@ -49,6 +49,12 @@ public interface Link {
   /** Returns whether this node and another one accept each other, on any connection. */
   boolean isOpen(NodeId other);
 
+  /**
+   * Returns the index of a committed configuration that does not contain this node, according to a
+   * member that is up to date. Returns 0 without such a report.
+   */
+  long removalIndex();
+
   /** Returns the peers that are not open, or to which this process cannot connect, sorted by id. */
   List<UnreachablePeer> unreachablePeers();
 
@@ -79,6 +85,9 @@ public interface Link {
 
     /** Reports why this node and another one refuse each other, for the log. */
     void refused(String reason);
+
+    /** Returns whether the node is {@linkplain NodeStatus#ready() ready} now. */
+    boolean isReady();
 
     /** Reports that the transport has ended. */
     void stopped(String reason);

@@ -25,6 +25,7 @@ final class RemoteNode {
   record Route(ProcessId process, long channel) {}
 
   final NodeId id;
+  final RemovalReports removals;
 
   /** The process that has {@link #announced} its node, or null. */
   ProcessId process;
@@ -78,7 +79,8 @@ final class RemoteNode {
 
   private long warningDueAt;
 
-  RemoteNode(NodeId id, long now) {
+  RemoteNode(NodeId id, long now, long electionNanos) {
+    removals = new RemovalReports(electionNanos);
     this.id = id;
     closedSince = now;
   }

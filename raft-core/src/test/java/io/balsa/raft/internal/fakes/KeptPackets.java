@@ -51,6 +51,11 @@ public class KeptPackets implements Link {
   }
 
   @Override
+  public long removalIndex() {
+    return 0;
+  }
+
+  @Override
   public List<UnreachablePeer> unreachablePeers() {
     return List.of();
   }

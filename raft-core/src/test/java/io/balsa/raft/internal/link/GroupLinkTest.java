@@ -108,6 +108,11 @@ class GroupLinkTest {
     }
 
     @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
     public void stopped(String reason) {}
 
     @Override

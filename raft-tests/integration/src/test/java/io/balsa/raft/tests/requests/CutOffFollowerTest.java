@@ -127,6 +127,7 @@ class CutOffFollowerTest {
     assertThat(problem).contains("Check whether this node was removed");
     long toldAt = environment.nanoTime();
     environment.runUntil(() -> environment.nanoTime() - toldAt > TimeUnit.SECONDS.toNanos(15));
-    assertThat(removed.events()).as("each once").filteredOn(NodeEvent::isProblem).hasSize(2);
+    assertThat(removed.events()).as("each once").filteredOn(NodeEvent::isProblem).hasSize(3);
+    assertThat(removed.status().health().problem()).contains("not a member");
   }
 }
