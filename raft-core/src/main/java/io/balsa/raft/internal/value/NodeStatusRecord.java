@@ -32,7 +32,10 @@ public record NodeStatusRecord(
     int version,
     long configurationIndex,
     Configuration configuration,
-    Duration electionTimeout)
+    Duration electionTimeout,
+    boolean versionHeld,
+    int logFormat,
+    int supportedLogFormat)
     implements NodeStatus {
 
   public NodeStatusRecord {

@@ -20,6 +20,8 @@ public final class TestStatus {
           Duration.ofSeconds(1),
           List.class,
           List.of(),
+          boolean.class,
+          false,
           long.class,
           1L,
           int.class,

@@ -2,7 +2,7 @@ package io.balsa.raft.cli;
 
 import io.balsa.raft.cli.output.ExitCode;
 import io.balsa.raft.cli.output.Output;
-import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.cli.view.VersionReport;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,13 +19,8 @@ final class VersionCommands implements Runnable {
 
   @Override
   public void run() {
-    int version = // an outdated node has not applied the activation
-        ClusterReader.read(connection).nodes().values().stream()
-            .mapToInt(NodeStatus::version)
-            .max()
-            .orElseThrow();
-    output.print(
-        "version " + version + " of the state machine is active", Map.of("version", version));
+    VersionReport report = new VersionReport(ClusterReader.read(connection).nodes().values());
+    output.print(report.text(), report.json());
   }
 
   @Command(

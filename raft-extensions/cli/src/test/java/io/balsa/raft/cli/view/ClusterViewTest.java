@@ -61,7 +61,10 @@ class ClusterViewTest {
         1,
         1,
         MEMBERS,
-        Duration.ofSeconds(electionTimeout));
+        Duration.ofSeconds(electionTimeout),
+        false,
+        1,
+        1);
   }
 
   private static ClusterView view(

@@ -62,7 +62,10 @@ class VerdictTest {
         1,
         1,
         MEMBERS,
-        Duration.ofSeconds(1));
+        Duration.ofSeconds(1),
+        false,
+        1,
+        1);
   }
 
   private static NodeStatus.Follower streaming(NodeId id) {
