@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.support.CallerLock;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -21,6 +22,7 @@ final class RunnerQueue {
   /** The most time that a poll counts for, because the other slow runners wait as long. */
   private static final long MAX_NANOS = 100_000_000;
 
+  private final CallerLock lock = new CallerLock();
   private final Queue<PooledRunner> fast = new ArrayDeque<>();
   private final Queue<PooledRunner> slow = new ArrayDeque<>();
 
@@ -30,23 +32,28 @@ final class RunnerQueue {
   private volatile int size;
 
   /** Makes a runner due and adds it, if it has the expected state. */
-  synchronized void add(PooledRunner runner, PooledRunner.State expected) {
-    if (PooledRunner.STATE.compareAndSet(runner, expected, PooledRunner.State.DUE)) {
-      (runner.recentNanos >= SLOW_NANOS ? slow : fast).add(runner);
-      size = fast.size() + slow.size();
+  void add(PooledRunner runner, PooledRunner.State expected) {
+    try (var _ = lock.hold()) {
+      if (PooledRunner.STATE.compareAndSet(runner, expected, PooledRunner.State.DUE)) {
+        (runner.recentNanos >= SLOW_NANOS ? slow : fast).add(runner);
+        size = fast.size() + slow.size();
+      }
     }
   }
 
   /** Removes the next runner. Returns null if the queue is empty. */
-  synchronized PooledRunner poll() {
-    Queue<PooledRunner> line = !slow.isEmpty() && (fast.isEmpty() || fastNanos <= 0) ? slow : fast;
-    PooledRunner polled = line.poll();
-    size = fast.size() + slow.size();
-    if (polled != null) {
-      long nanos = Math.clamp(polled.recentNanos, MIN_NANOS, MAX_NANOS);
-      fastNanos = line == slow ? nanos : Math.max(0, fastNanos - nanos);
+  PooledRunner poll() {
+    try (var _ = lock.hold()) {
+      Queue<PooledRunner> line =
+          !slow.isEmpty() && (fast.isEmpty() || fastNanos <= 0) ? slow : fast;
+      PooledRunner polled = line.poll();
+      size = fast.size() + slow.size();
+      if (polled != null) {
+        long nanos = Math.clamp(polled.recentNanos, MIN_NANOS, MAX_NANOS);
+        fastNanos = line == slow ? nanos : Math.max(0, fastNanos - nanos);
+      }
+      return polled;
     }
-    return polled;
   }
 
   int size() {

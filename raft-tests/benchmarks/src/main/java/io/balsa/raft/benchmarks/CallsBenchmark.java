@@ -16,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
  * on the leader, on a follower, and in a remote client, each in a process of its own.
  *
  * <p>Arguments: {@code [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 5] [--seconds 2]}.
- * The warm-up precedes each row of the table. The first row follows three more in each process.
+ * A read finds rows only after its write. The warm-up precedes each row of the table. The first row
+ * follows three more in each process.
  */
 @NullMarked
 public final class CallsBenchmark {

@@ -65,7 +65,7 @@ final class LibraryRun {
     Supplier<CompletableFuture<?>> write = () -> cluster.propose(command);
     long commands = Load.outstanding(write, most).run(warmup);
     for (int threads : options.list("--virtual")) { // callers that wait run other code
-      commands += Load.threads(write, Thread.ofVirtual(), threads, 0).run(warmup / 16);
+      commands += Load.threads(write, Thread.ofVirtual(), threads, 0).run(Math.ceilDiv(warmup, 16));
     }
     if (hasReads) {
       Load.outstanding(cluster::read, most).run(warmup / 2);
