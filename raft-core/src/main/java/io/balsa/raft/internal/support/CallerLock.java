@@ -9,29 +9,35 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A monitor or a plain lock wakes one of its waiters, and lets the others sleep until that one
  * has run. A virtual thread runs only when a carrier thread is free, so a busy application could
- * stop the event loop. Here, only platform threads queue for the lock. Virtual threads queue at a
- * turnstile, and the first of them polls the lock, so no platform thread waits behind them.
+ * stop the event loop. Here, only platform threads queue for the lock. Virtual threads poll it, so
+ * no thread ever waits behind one of them.
  */
 @NullMarked
 public final class CallerLock implements AutoCloseable {
   /** A few microseconds, after which the holder has usually finished, unless it has no CPU. */
   private static final int SPINS = 64;
 
-  private static final long POLL_NANOS = 20_000;
+  private static final long FIRST_PAUSE_NANOS = 100_000;
+  private static final long MAX_PAUSE_NANOS = 2_000_000;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final ReentrantLock turnstile = new ReentrantLock();
 
   /** Takes the lock, for a {@code try} statement. Preserves the interrupt status. */
   public CallerLock hold() {
-    if (spin()) {
-      return this;
-    } else if (Thread.currentThread().isVirtual()) {
-      poll();
-    } else {
-      lock.lock();
+    if (!lock.tryLock()) {
+      await();
     }
     return this;
+  }
+
+  private void await() {
+    for (long pause = FIRST_PAUSE_NANOS; !spin(); pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
+      if (!Thread.currentThread().isVirtual()) {
+        lock.lock();
+        return;
+      }
+      LockSupport.parkNanos(this, pause);
+    }
   }
 
   private boolean spin() {
@@ -42,17 +48,6 @@ public final class CallerLock implements AutoCloseable {
       Thread.onSpinWait();
     }
     return false;
-  }
-
-  private void poll() {
-    turnstile.lock();
-    try {
-      while (!spin()) {
-        LockSupport.parkNanos(this, POLL_NANOS);
-      }
-    } finally {
-      turnstile.unlock();
-    }
   }
 
   /** Releases the lock. */
