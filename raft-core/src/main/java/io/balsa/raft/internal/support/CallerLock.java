@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * <p>A monitor or a plain lock wakes one of its waiters, and lets the others sleep until that one
  * has run. A virtual thread runs only when a carrier thread is free, so a busy application could
  * stop the event loop. Here, only platform threads queue for the lock. Virtual threads poll it, so
- * no thread ever waits behind one of them.
+ * no thread waits behind one of them. The holder must take no other lock and no monitor, at which
+ * it could lose its carrier.
  */
 @NullMarked
 public final class CallerLock implements AutoCloseable {
@@ -31,13 +32,16 @@ public final class CallerLock implements AutoCloseable {
   }
 
   private void await() {
+    boolean wasInterrupted = false;
     for (long pause = FIRST_PAUSE_NANOS; !spin(); pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
       if (!Thread.currentThread().isVirtual()) {
         lock.lock();
-        return;
+        break;
       }
+      wasInterrupted |= Thread.interrupted(); // or the thread would keep its carrier
       LockSupport.parkNanos(this, pause);
     }
+    Interrupts.restore(wasInterrupted);
   }
 
   private boolean spin() {

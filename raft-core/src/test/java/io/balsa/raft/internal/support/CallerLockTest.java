@@ -52,6 +52,25 @@ class CallerLockTest {
     assertThat(count).isEqualTo(3);
   }
 
+  @Test
+  void interruptedVirtualThreadsFreeTheirCarriers() throws InterruptedException {
+    List<Thread> callers = new ArrayList<>();
+    try (var _ = lock.hold()) {
+      for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+        callers.add(startWaiter(Thread.ofVirtual()));
+      }
+      callers.forEach(Thread::interrupt);
+      for (int i = 0; i < 100; i++) {
+        assertThat(Thread.startVirtualThread(() -> LockSupport.parkNanos(100_000)).join(LIMIT))
+            .isTrue();
+      }
+    }
+    for (Thread caller : callers) {
+      caller.join();
+    }
+    assertThat(count).isEqualTo(callers.size());
+  }
+
   private static void occupyCarriers(AtomicBoolean isBusy) throws InterruptedException {
     int carriers = Runtime.getRuntime().availableProcessors();
     CountDownLatch started = new CountDownLatch(carriers);

@@ -31,7 +31,9 @@ public final class VersionReport {
 
   public String text() {
     String active = "version " + version + " of the state machine is active";
-    if (latest == null || !latest.versionHeld()) {
+    if (latest == null) {
+      return active + "\nthe nodes run an earlier release of Balsa, which does not report a hold";
+    } else if (!latest.versionHeld()) {
       return active;
     }
     String format =
@@ -40,7 +42,7 @@ public final class VersionReport {
                 .formatted(supportedFormat, latest.logFormat())
             : "";
     return ("%s\nan operator holds the version: no later version becomes active%s\n"
-            + "to end the hold, run `balsa version activate` with the version of the members")
+            + "to end the hold, run `balsa version activate` with the version of your release")
         .formatted(active, format);
   }
 

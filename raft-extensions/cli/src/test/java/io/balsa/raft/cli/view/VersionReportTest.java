@@ -77,7 +77,7 @@ class VersionReportTest {
   @Test
   void claimsNothingAboutTheHoldOfAnEarlierRelease() {
     var report = new VersionReport(List.of(ofEarlierRelease(9)));
-    assertThat(report.text()).isEqualTo(ACTIVE);
+    assertThat(report.text()).startsWith(ACTIVE).endsWith("does not report a hold");
     assertThat(report.json()).isEqualTo(Map.of("version", 1));
   }
 }

@@ -31,13 +31,15 @@ final class Server {
             .trustedAuthorities(Path.of(setting("KEYS"), "authorities.pem"))
             .authorizer(Authorizer.administrators("ops"))
             .build();
-    RaftNode<Presence> node =
+    RaftNode.Builder<Presence> builder =
         RaftNode.builder(id, new Presence())
             .members(setting("MEMBERS")) // n1=host1:7000,n2=host2:7000,n3=host3:7000
-            .bootstrapUntil(LocalDate.parse(setting("BOOTSTRAP_UNTIL")))
             .storage(FileStorage.open(Path.of(setting("DATA"))))
-            .transport(NettyTransport.bind(setting("LISTEN"), tls)) // 0.0.0.0:7000
-            .start();
+            .transport(NettyTransport.bind(setting("LISTEN"), tls)); // 0.0.0.0:7000
+    if (System.getenv("BOOTSTRAP_UNTIL") != null) { // only for the first start
+      builder.bootstrapUntil(LocalDate.parse(setting("BOOTSTRAP_UNTIL")));
+    }
+    RaftNode<Presence> node = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
     probe(http, "/live", () -> node.status().live());
     probe(http, "/ready", () -> node.status().ready());

@@ -64,13 +64,23 @@ class ServerTest {
         .environment()
         .putAll(
             Map.of(
-                "NODE_ID", id,
-                "KEYS", directory.toString(),
-                "MEMBERS", members,
-                "BOOTSTRAP_UNTIL", LocalDate.now(ZoneOffset.UTC).plusDays(1).toString(),
-                "DATA", directory.resolve(id).toString(),
-                "LISTEN", "localhost:" + port,
-                "HTTP_PORT", String.valueOf(httpPort)));
+                "NODE_ID",
+                id,
+                "KEYS",
+                directory.toString(),
+                "MEMBERS",
+                members,
+                "DATA",
+                directory.resolve(id).toString(),
+                "LISTEN",
+                "localhost:" + port,
+                "HTTP_PORT",
+                String.valueOf(httpPort)));
+    if (id.equals("n1")) { // one permission is enough
+      process
+          .environment()
+          .put("BOOTSTRAP_UNTIL", LocalDate.now(ZoneOffset.UTC).plusDays(1).toString());
+    }
     processes.add(process.start());
     return processes.getLast();
   }
