@@ -5,7 +5,7 @@ package io.balsa.raft.internal.protocol;
  * close it, because other clients do not know the secret.
  *
  * @param id the index of the log entry that opened the session
- * @param secret a random number from 0 to 2^63-1, chosen by the client
+ * @param secret a number from 0 to 2^63-1, chosen by the client so that others cannot guess it
  */
 public record SessionKey(long id, long secret) {
   /** The key of no session. */
