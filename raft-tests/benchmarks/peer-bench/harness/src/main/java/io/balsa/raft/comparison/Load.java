@@ -71,13 +71,15 @@ final class Load {
     Load load = new Load(request, threads);
     for (int i = 0; i < threads; i++) {
       SplittableRandom random = new SplittableRandom(i);
-      load.repeat(kind, () -> {
-        long start = System.nanoTime();
-        load.record(start, await(request.get()));
-        if (thinkMicros > 0) {
-          pauseUntil(System.nanoTime() + (long) (random.nextExponential() * thinkMicros * 1e3));
-        }
-      });
+      load.repeat(
+          kind,
+          () -> {
+            long start = System.nanoTime();
+            load.record(start, await(request.get()));
+            if (thinkMicros > 0) {
+              pauseUntil(System.nanoTime() + (long) (random.nextExponential() * thinkMicros * 1e3));
+            }
+          });
     }
     return load;
   }
@@ -90,10 +92,12 @@ final class Load {
     Load load = new Load(request, MAX_OUTSTANDING_ARRIVALS);
     SplittableRandom random = new SplittableRandom(1);
     AtomicLong planned = new AtomicLong(System.nanoTime());
-    load.repeat(Thread.ofPlatform(), () -> {
-      pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
-      load.send(planned::get);
-    });
+    load.repeat(
+        Thread.ofPlatform(),
+        () -> {
+          pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
+          load.send(planned::get);
+        });
     return load;
   }
 
@@ -154,12 +158,14 @@ final class Load {
   }
 
   private void repeat(Thread.Builder kind, Runnable step) {
-    kind.name("load").uncaughtExceptionHandler((_, problem) -> failure.compareAndSet(null, problem));
-    threads.add(kind.start(() -> {
-      while (!stopped && failure.get() == null) {
-        step.run();
-      }
-    }));
+    kind.name("load")
+        .uncaughtExceptionHandler((_, problem) -> failure.compareAndSet(null, problem));
+    threads.add(
+        kind.start(() -> {
+          while (!stopped && failure.get() == null) {
+            step.run();
+          }
+        }));
   }
 
   private void send(LongSupplier startTime) {
