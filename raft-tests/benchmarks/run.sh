@@ -8,7 +8,7 @@
 #   raft-tests/benchmarks/run.sh soak [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 180] [--restart 600]
 #     [--interval 60] [--payload 1024] [--plot ABSOLUTE_PATH]
 #   raft-tests/benchmarks/run.sh reads [--outstanding 512,64,1] [--warmup 60] [--rounds 5] [--seconds 3]
-#   raft-tests/benchmarks/run.sh calls [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 5] [--seconds 2]
+#   raft-tests/benchmarks/run.sh calls [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 20] [--seconds 2]
 #   raft-tests/benchmarks/run.sh store [--entries 10000,1000000] [--warmup 30] [--seconds 10]
 #   raft-tests/benchmarks/run.sh locks [--seconds 5] [--locks 100000] [--watches 10000]
 #   raft-tests/benchmarks/run.sh lock-failover

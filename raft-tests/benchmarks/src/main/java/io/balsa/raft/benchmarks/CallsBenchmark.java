@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * Measures the calls of a service, from virtual threads that each wait for their result. They run
  * on the leader, on a follower, and in a remote client, each in a process of its own.
  *
- * <p>Arguments: {@code [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 5] [--seconds 2]}.
+ * <p>Arguments: {@code [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 20] [--seconds 2]}.
  * A read finds rows only after its write. The warm-up precedes each row of the table. The first row
  * follows three more in each process.
  */
@@ -59,7 +59,7 @@ public final class CallsBenchmark {
         Stream.of(flag(flags, "--calls", all).split(",")).map(Call::valueOf).toList();
     List<Integer> threads =
         Stream.of(flag(flags, "--threads", "1,64,1000").split(",")).map(Integer::valueOf).toList();
-    int warmup = Integer.parseInt(flag(flags, "--warmup", "5"));
+    int warmup = Integer.parseInt(flag(flags, "--warmup", "20"));
     int seconds = Integer.parseInt(flag(flags, "--seconds", "2"));
 
     callers.forEach(caller -> caller.ask(Call.WRITE, WARMUP_THREADS, 3 * warmup));
