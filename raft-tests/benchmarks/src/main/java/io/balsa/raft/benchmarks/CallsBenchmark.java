@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
  * Measures the calls of a service, from virtual threads that each wait for their result. They run
  * on the leader, on a follower, and in a remote client, each in a process of its own.
  *
- * <p>Arguments: {@code [--calls WRITE,READ,...] [--threads 1,64,1000] [--warmup 20] [--seconds 2]}.
- * A read finds rows only after its write. The warm-up precedes each row of the table. The first row
+ * <p>Arguments: {@code [--calls WRITE,...] [--threads 1,64,1000] [--warmup 20] [--seconds 2]}. A
+ * read finds rows only after its write. The warm-up precedes each row of the table. The first row
  * follows three more in each process.
  */
 @NullMarked
