@@ -8,12 +8,15 @@ import io.balsa.raft.internal.support.IsolatedFuture;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderTaskTest {
@@ -169,6 +172,43 @@ class LeaderTaskTest {
     assertThat(next()).isEqualTo("end");
     Spin.until("the run has ended", () -> !listener.isStopping());
     assertThat(request).as("the request may still run").isNotDone();
+  }
+
+  /** The futures of a closed node have failed before anybody waits for them. */
+  @ParameterizedTest
+  @CsvSource({"join,false", "join,true", "get,false", "get,true", "timed,false", "timed,true"})
+  void loopThatRetriesOnAClosedNodeEnds(String call, boolean isRefusal) throws Exception {
+    ClosedException closed = new ClosedException("n1 is closed", null);
+    CompletableFuture<String> request = isRefusal ? IsolatedFuture.failedFuture(closed) : request();
+    request.completeExceptionally(closed);
+    leadBriefly(_ -> {
+      Spin.until("the interrupt arrives", Thread.currentThread()::isInterrupted);
+      for (int i = 0; i < 3; i++) {
+        try {
+          events.add(
+              switch (call) {
+                case "join" -> request.join();
+                case "get" -> request.get();
+                default -> request.get(1, TimeUnit.DAYS);
+              });
+        } catch (CompletionException | ExecutionException _) {
+          // tries again
+        }
+      }
+      events.add("goes on");
+    });
+    assertThat(next()).isEqualTo("end");
+  }
+
+  @Test
+  void formerLeaderGetsAResultThatHasArrived() throws Exception {
+    CompletableFuture<String> request = request();
+    request.complete("result");
+    leadBriefly(_ -> {
+      Spin.until("the interrupt arrives", Thread.currentThread()::isInterrupted);
+      events.add(request.join() + " " + request.get());
+    });
+    assertThat(next()).isEqualTo("result result");
   }
 
   @Test

@@ -55,6 +55,7 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
   @Override
   public T get() throws InterruptedException, ExecutionException {
     await(this, Long.MAX_VALUE);
+    checkInterruptIfFailed();
     return super.get();
   }
 
@@ -64,7 +65,15 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
     if (!await(this, unit.toNanos(timeout))) {
       throw new TimeoutException();
     }
+    checkInterruptIfFailed();
     return super.get();
+  }
+
+  /** A loop that retries on a closed node never waits, but must notice its interrupt, too. */
+  private void checkInterruptIfFailed() throws InterruptedException {
+    if (isCompletedExceptionally() && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
   }
 
   @Override
@@ -81,6 +90,9 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
       }
     } finally {
       Interrupts.restore(wasInterrupted);
+    }
+    if (isCompletedExceptionally()) {
+      checkTask(); // a loop that retries on a closed node never waits
     }
     return super.join();
   }

@@ -3,7 +3,6 @@ package io.balsa.raft.storage.wal;
 import io.balsa.raft.internal.support.IsolatedFuture;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -13,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RunOnceTask {
   private final SharedLog.Write action;
   private final AtomicBoolean started = new AtomicBoolean();
-  private final CompletableFuture<Void> done = new IsolatedFuture<>();
+  private final CompletableFuture<Throwable> failure = new IsolatedFuture<>();
 
   RunOnceTask(SharedLog.Write action) {
     this.action = action;
@@ -22,9 +21,9 @@ final class RunOnceTask {
   private void run() {
     try {
       action.run();
-      done.complete(null);
+      failure.complete(null);
     } catch (IOException | RuntimeException | Error e) {
-      done.completeExceptionally(e);
+      failure.complete(e);
     }
   }
 
@@ -33,13 +32,11 @@ final class RunOnceTask {
     if (started.compareAndSet(false, true)) {
       run();
     }
-    try {
-      done.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    switch (failure.join()) {
+      case null -> {}
+      case Error error -> throw error;
+      case IOException e -> throw e;
+      case Throwable e -> throw new IOException(e);
     }
   }
 }

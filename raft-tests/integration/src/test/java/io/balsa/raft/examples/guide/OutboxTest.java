@@ -100,6 +100,7 @@ class OutboxTest {
       send(node, new Mail(2));
       assertThat(sent).containsOnly(new Mail(1), new Mail(2));
     }
+    Await.until("the task ends with its node", runningTerms::isEmpty);
   }
 
   private static void send(RaftNode<Shop> node, Mail mail) {

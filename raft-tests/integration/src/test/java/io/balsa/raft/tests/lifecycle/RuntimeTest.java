@@ -3,6 +3,7 @@ package io.balsa.raft.tests.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
@@ -365,12 +366,17 @@ class RuntimeTest {
     for (int i = 0; i < 5; i++) {
       TestCluster.started(dir.resolve("round" + i), 3).close();
     }
-    Await.until(
-        "no thread of a node is left",
-        () ->
-            Thread.getAllStackTraces().keySet().stream()
-                .filter(t -> !t.getName().equals("balsa-coordination")) // of other tests
-                .noneMatch(t -> t.getName().startsWith("balsa-")));
+    Throwable timeout =
+        catchThrowable(() -> Await.until("the threads end", () -> threadsOfNodes().isEmpty()));
+    assertThat(timeout).as(() -> "threads that are left: " + threadsOfNodes()).isNull();
+  }
+
+  private static List<String> threadsOfNodes() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(t -> !t.getName().equals("balsa-coordination")) // of other tests
+        .filter(t -> t.getName().startsWith("balsa-"))
+        .map(t -> t.getName() + " at " + List.of(t.getStackTrace()))
+        .toList();
   }
 
   /** The target receives no TimeoutNow, so the transfer takes a whole election timeout. */
