@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,9 +23,19 @@ final class MemberProcess {
           "-Xmx1g",
           "-XX:+UseG1GC",
           "-XX:+ExitOnOutOfMemoryError",
-          "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+          "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+          "-Dorg.slf4j.simpleLogger.log.io.balsa=info",
+          "-Dorg.slf4j.simpleLogger.showThreadName=false",
+          "-Dorg.slf4j.simpleLogger.showLogName=false");
+
+  /** A line of the standard error, with the {@link System#nanoTime} of its arrival. */
+  record LogLine(long time, String text) {}
 
   final String id;
+
+  /** The log of all runs. Lines above the level INFO are printed, too. */
+  final Queue<LogLine> log = new ConcurrentLinkedQueue<>();
+
   private final Path data;
   private final List<String> command = new ArrayList<>();
   private volatile Process process;
@@ -43,7 +55,16 @@ final class MemberProcess {
   }
 
   private void start() throws IOException {
-    process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    process = new ProcessBuilder(command).start();
+    Stream<String> lines = process.errorReader().lines();
+    Thread.ofPlatform().daemon().start(() -> lines.forEach(this::log));
+  }
+
+  private void log(String line) {
+    log.add(new LogLine(System.nanoTime(), line));
+    if (!line.startsWith("INFO ")) {
+      System.err.println(line);
+    }
   }
 
   long ask(Enum<?> request, int... arguments) {
@@ -82,6 +103,7 @@ final class MemberProcess {
   }
 
   void kill() {
-    process.destroyForcibly().onExit().join();
+    process.toHandle().destroyForcibly(); // keeps the log open until its end
+    process.onExit().join();
   }
 }

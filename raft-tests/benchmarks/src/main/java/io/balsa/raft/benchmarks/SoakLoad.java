@@ -26,6 +26,9 @@ final class SoakLoad {
   final LongAdder acknowledged = new LongAdder();
   final AtomicLong failed = new AtomicLong();
 
+  /** Of the writes since the last {@link #start}. */
+  volatile SlowestWrite slowest = new SlowestWrite();
+
   private final List<RaftClient> groups;
   private final int payload;
   private final SplittableRandom random = new SplittableRandom(1);
@@ -53,6 +56,7 @@ final class SoakLoad {
 
   void start(long perSecond) {
     isStopped = false;
+    slowest = new SlowestWrite();
     sender =
         CompletableFuture.runAsync(
             () -> send(1_000_000_000 / perSecond), task -> new Thread(task, "load").start());
@@ -65,11 +69,13 @@ final class SoakLoad {
         LockSupport.parkNanos(1_000_000); // a wake-up for each command would cost much CPU time
       }
       pending.incrementAndGet();
-      propose().whenComplete((none, problem) -> complete(planned, problem));
+      long sent = System.nanoTime();
+      propose().whenComplete((none, problem) -> complete(planned, sent, problem));
     }
   }
 
-  private void complete(long planned, Throwable problem) {
+  private void complete(long planned, long sent, Throwable problem) {
+    slowest.ended(planned, sent);
     if (problem == null) {
       (planned < restartEnd ? inRestart : steady).recordValue(System.nanoTime() - planned);
     } else if (failed.getAndIncrement() == 0) {
