@@ -24,9 +24,7 @@ final class MemberProcess {
           "-XX:+UseG1GC",
           "-XX:+ExitOnOutOfMemoryError",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-          "-Dorg.slf4j.simpleLogger.log.io.balsa=info",
-          "-Dorg.slf4j.simpleLogger.showThreadName=false",
-          "-Dorg.slf4j.simpleLogger.showLogName=false");
+          "-Dorg.slf4j.simpleLogger.log.io.balsa=info");
 
   /** A line of the standard error, with the {@link System#nanoTime} of its arrival. */
   record LogLine(long time, String text) {}
@@ -62,7 +60,7 @@ final class MemberProcess {
 
   private void log(String line) {
     log.add(new LogLine(System.nanoTime(), line));
-    if (!line.startsWith("INFO ")) {
+    if (!line.contains(" INFO ")) {
       System.err.println(line);
     }
   }
