@@ -206,6 +206,9 @@ public final class Mutants {
 
   /** Tries the stored seed, then a search, then the test. */
   private static Result find(Mutant mutant) throws IOException, InterruptedException {
+    if (mutant.seed == null && mutant.test != null) {
+      return findByTest(mutant); // known to escape the simulation
+    }
     String output = mutant.seed == null ? "" : simulate(mutant, true, mutant.seed, 1);
     Matcher failed = FAILED.matcher(output);
     if (!failed.find() && !failed.reset(simulate(mutant, true, "1", Integer.MAX_VALUE)).find()) {
