@@ -204,7 +204,7 @@ public final class Mutants {
     return source;
   }
 
-  /** Tries the stored seed, then a search, then the test. */
+  /** Tries the stored seed, a search, and the test. Without a seed, a test replaces the search. */
   private static Result find(Mutant mutant) throws IOException, InterruptedException {
     if (mutant.seed == null && mutant.test != null) {
       return findByTest(mutant); // known to escape the simulation
