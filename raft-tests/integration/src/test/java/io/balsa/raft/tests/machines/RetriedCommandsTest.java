@@ -226,6 +226,7 @@ class RetriedCommandsTest {
     assertUndone(node("n2").propose(TAKE_NEXT));
     assertThat(taken).as("its session has yet to repeat it").isNotDone();
     assertThat(cluster.result(taken)).asString().isEqualTo("0/0");
+    assertRefused(node("n1").proposeAtMostOnce(TAKE_NEXT)); // so it did not wait the refusal out
   }
 
   @Test
